@@ -27,7 +27,8 @@ class BackupPieces {
 
   /// Returns null if the chunk has no entry.
   [[nodiscard]] const Node* find(std::size_t chunk) const {
-    const auto found = nodes_.empty() ? nodes_.end() : nodes_.find(chunk);
+    if (nodes_.empty()) return nullptr;
+    const auto found = nodes_.find(chunk);
     return found == nodes_.end() ? nullptr : &found->second;
   }
   [[nodiscard]] std::optional<std::size_t> parent_of(std::size_t chunk) const {
@@ -38,22 +39,25 @@ class BackupPieces {
   /// Cuts up to `most` shards from the end of the chunk's uncut part, and returns them as the new chunk `piece`.
   /// \param shards is the whole range of `chunk`.
   [[nodiscard]] ShardRange cut(std::size_t chunk, ShardRange shards, std::size_t piece, std::uint64_t most) {
-    Node& whole = nodes_.try_emplace(chunk, Node{shards.count, shards.count}).first->second;
+    const Node without_pieces{.uncut = shards.count, .missing = shards.count};
+    Node& whole = nodes_.try_emplace(chunk, without_pieces).first->second;
     const std::uint64_t count = std::min(most, whole.uncut);
     whole.uncut -= count;
     whole.pieces.push_back(piece);
-    nodes_[piece] = {count, count, chunk};
-    return {shards.first + whole.uncut, count};
+    nodes_[piece] = {.uncut = count, .missing = count, .parent = chunk};
+    return {.first = shards.first + whole.uncut, .count = count};
   }
 
   /// Records that a chunk's result has arrived. Returns the largest enclosing chunk that is now complete.
   [[nodiscard]] std::size_t deliver(std::size_t chunk) {
-    const std::uint64_t fresh = nodes_.at(chunk).missing;
-    for (std::optional next = chunk; next; next = parent_of(*next)) {
-      nodes_.at(*next).missing -= fresh;
-      if (nodes_.at(*next).missing == 0) chunk = *next;
+    const std::uint64_t delivered = nodes_.at(chunk).missing;
+    std::size_t largest_complete = chunk;
+    for (std::optional enclosing = chunk; enclosing; enclosing = parent_of(*enclosing)) {
+      Node& node = nodes_.at(*enclosing);
+      node.missing -= delivered;
+      if (node.missing == 0) largest_complete = *enclosing;
     }
-    return chunk;
+    return largest_complete;
   }
 
   /// Detaches the chunk's pieces, and returns them. No further piece can be cut from the chunk.

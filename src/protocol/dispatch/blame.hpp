@@ -30,6 +30,7 @@ class Blame {
   void count_failure(std::uint32_t place, VirtualTime sent, VirtualTime now);
   /// The miner's last failure was pardoned.
   void count_pardon(std::uint32_t place);
+  /// The miner has delivered a result, which clears its failures and pardons.
   void count_result(std::uint32_t place);
 
   /// \param among says which candidates could take the miner's work.
@@ -40,19 +41,25 @@ class Blame {
 
  private:
   struct Record {
-    VirtualTime last_failure{}, first_pardon{}, last_pardon{};
-    std::uint32_t failures = 0, pardons = 0;  // since its last result
-    int candidates = 0;
+    VirtualTime last_failure{};
+    VirtualTime first_pardon{};  // This and the next are the times of the pardoned failures.
+    VirtualTime last_pardon{};
+    std::uint32_t failures = 0;  // since its last result
+    std::uint32_t pardons = 0;   // since its last result
+    int candidates = 0;          // among its workers
     Among among = Among::all;
   };
   /// The number of candidates for each number of failures.
   using Histogram = std::map<std::uint32_t, std::int64_t>;
 
+  /// Adds so many candidates at the record's number of failures. A negative number removes them.
   void add_to_histograms(const Record& record, int candidates);
+  /// Changes the miner's number of failures, and moves its candidates in the histograms.
   void set_failures(Record& record, std::uint32_t failures);
 
   std::vector<Record> records_;  // [places]
-  Histogram all_, trusted_;
+  Histogram all_;
+  Histogram trusted_;
 };
 
 }  // namespace stakemine::protocol

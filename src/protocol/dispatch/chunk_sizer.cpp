@@ -27,24 +27,31 @@ std::uint64_t ChunkSizer::cores_of(WorkerIndex index) const {
   return cores_of_worker(parts_, workers_[index]);
 }
 
-// The limit is rounded up to a multiple of the smallest number of cores, which only fills cores that would be idle.
 std::uint64_t ChunkSizer::largest_chunk() const {
-  std::uint64_t cores = UINT32_MAX;
-  for (WorkerIndex index = 0; index < workers_.size(); ++index) cores = std::min(cores, cores_of(index));
-  return (largest_dispatched_piece(parts_, workers_) + cores - 1) / cores * cores;
+  std::uint64_t min_cores = UINT32_MAX;
+  for (WorkerIndex index = 0; index < workers_.size(); ++index) min_cores = std::min(min_cores, cores_of(index));
+  // Round the limit up to a multiple of the smallest number of cores. That only fills cores that would be idle.
+  const std::uint64_t piece = largest_dispatched_piece(parts_, workers_);
+  const std::uint64_t shards_of_core = (piece + min_cores - 1) / min_cores;
+  return shards_of_core * min_cores;
 }
 
 std::uint64_t ChunkSizer::size_for(WorkerIndex index, WorkQueue& queue, std::uint64_t under_way, VirtualTime now) {
   const Worker& worker = workers_[index];
-  const std::uint64_t cores = cores_of(index), fixed = rules_.chunk * cores;
-  const std::uint64_t waiting = scheduler_ != nullptr ? queue.shards_to_cut(worker.place) : 0;
-  if (waiting == 0) return fixed;
+  const std::uint64_t cores = cores_of(index);
+  const std::uint64_t fixed_size = rules_.chunk * cores;
+  if (scheduler_ == nullptr) return fixed_size;
+  const std::uint64_t waiting = queue.shards_to_cut(worker.place);
+  if (waiting == 0) return fixed_size;  // The worker gets a whole copy, which keeps the size of its original.
+
   note_responsive(index, now);  // An idle worker may have left and returned unnoticed.
-  const std::uint64_t shards = scheduler_->chunk(
-      {.miner = worker.miner, .cores = cores, .waiting = waiting, .under_way = under_way, .usual = fixed},
-      has_joined_[index] ? std::min(cores, waiting) : 0, parts_.book.records(), now);
+  const stake::FreeMiner free{
+      .miner = worker.miner, .cores = cores, .waiting = waiting, .under_way = under_way, .usual = fixed_size};
+  const std::uint64_t least_usual = has_joined_[index] ? std::min(cores, waiting) : 0;
+  const std::uint64_t shards = scheduler_->chunk(free, least_usual, parts_.book.records(), now);
   if (shards == 0) parked_.push_back(index);
-  return std::min(shards, limits_.empty() ? largest_chunk_ : static_cast<std::uint64_t>(limits_[worker.place]));
+  const std::uint64_t limit = limits_.empty() ? largest_chunk_ : static_cast<std::uint64_t>(limits_[worker.place]);
+  return std::min(shards, limit);
 }
 
 // A small miner is parked because larger ones should finish first. If they are slow, no deadline ends that wait. So it
@@ -52,6 +59,7 @@ std::uint64_t ChunkSizer::size_for(WorkerIndex index, WorkQueue& queue, std::uin
 VirtualTime ChunkSizer::idles_until(WorkerIndex index) const {
   const Worker& worker = workers_[index];
   if (!parts_.setup.protocol.has_heartbeats() || worker.open > 0 || has_joined_[index]) return kNever;
+  // Estimate the round trip of a chunk with one shard for each core.
   const Population& population = parts_.population;
   const ShardRange shards{0, std::min(cores_of(index), parts_.workload.shards())};
   const Population::LinkBytes bytes{static_cast<double>(parts_.workload.assignment_bytes(shards)),
@@ -80,22 +88,24 @@ void ChunkSizer::note_unresponsive(WorkerIndex index) {
 
 bool ChunkSizer::halve(WorkerIndex index, std::uint64_t shards) {
   if (scheduler_ == nullptr || shards <= cores_of(index)) return false;
-  limits_.resize(workers_.miners().size(), static_cast<double>(largest_chunk_));
+  limits_.resize(workers_.miners().size(), static_cast<double>(largest_chunk_));  // The first loss creates the limits.
   const std::uint64_t half = std::max(cores_of(index), shards / 2);
   double& limit = limits_[workers_[index].place];
   limit = std::min(limit, static_cast<double>(half));
   return true;
 }
 
-// Six results undo one halving, so a miner that keeps failing loses about one chunk in seven. Without heartbeats,
-// chunks stop growing well before they would miss the deadline again.
 void ChunkSizer::grow(WorkerIndex index, std::uint64_t shards, Duration took) {
+  // Six results undo one halving, so a miner that keeps failing loses about one chunk in seven.
   constexpr double kGrowth = 0.125;
   if (limits_.empty()) return;
-  if (const auto deadline = parts_.setup.protocol.deadline(); deadline && !rules_.heartbeat && took >= *deadline / 2)
-    return;
+  // Without heartbeats, stop growing well before a chunk would miss the deadline again.
+  const auto deadline = parts_.setup.protocol.deadline();
+  const bool is_near_deadline = deadline && !rules_.heartbeat && took >= *deadline / 2;
+  if (is_near_deadline) return;
   double& limit = limits_[workers_[index].place];
-  limit = std::min(limit + kGrowth * static_cast<double>(shards), static_cast<double>(largest_chunk_));
+  const double grown = limit + kGrowth * static_cast<double>(shards);
+  limit = std::min(grown, static_cast<double>(largest_chunk_));
 }
 
 std::vector<WorkerIndex> ChunkSizer::unpark(std::uint64_t under_way) {

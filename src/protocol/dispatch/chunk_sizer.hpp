@@ -55,6 +55,7 @@ class ChunkSizer {
  private:
   /// The number of cores that compute one chunk of the worker.
   [[nodiscard]] std::uint64_t cores_of(WorkerIndex index) const;
+  /// Returns the limit for all chunks of the round, which lets a checker repeat each of them.
   [[nodiscard]] std::uint64_t largest_chunk() const;
 
   RunParts& parts_;

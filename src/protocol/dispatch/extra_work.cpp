@@ -17,14 +17,18 @@ namespace stakemine::protocol {
 
 std::uint64_t largest_piece(const ProtocolConfig& protocol, const Verification* rule,
                             std::span<const std::uint64_t> stakes, std::uint64_t shards) {
-  constexpr double kRounding = 1 - 1e-9;
+  constexpr double kRounding = 1 - 1e-9;  // A rounding error must not raise a whole number to the next one.
   if (checker_draw(protocol, rule, stakes.size()) != CheckerDraw::pieces) return shards;
-  const auto least = static_cast<double>(least_stake_of_checker({stakes.begin(), stakes.end()}, rule->most_updates()));
-  if (least == 0) return shards;
-  double all = 0;
-  for (const std::uint64_t stake : stakes) all += static_cast<double>(stake);
-  const double factor = protocol.dispatch ? protocol.dispatch->factor.value_or(GuidedChunks::kDefaultFactor) : 1;
-  return static_cast<std::uint64_t>(std::ceil(kRounding * static_cast<double>(shards) * least / all / factor));
+  const auto checker_stake =
+      static_cast<double>(least_stake_of_checker({stakes.begin(), stakes.end()}, rule->most_updates()));
+  if (checker_stake == 0) return shards;
+  double total_stake = 0;
+  for (const std::uint64_t stake : stakes) total_stake += static_cast<double>(stake);
+
+  // A piece is the smallest checker's share of the shards. With chunks, that share is divided by `factor`.
+  double piece = kRounding * static_cast<double>(shards) * checker_stake / total_stake;
+  if (protocol.dispatch) piece /= protocol.dispatch->factor.value_or(GuidedChunks::kDefaultFactor);
+  return static_cast<std::uint64_t>(std::ceil(piece));
 }
 
 std::uint64_t ExtraWork::largest_piece_among(std::span<const MinerIndex> miners) const {
@@ -37,7 +41,8 @@ std::uint64_t ExtraWork::largest_piece_among(std::span<const MinerIndex> miners)
 
 ShardRange ExtraWork::cut_front(ShardRange& rest, std::uint64_t most) const {
   const ShardRange piece{rest.first, std::min(most, rest.count)};
-  rest = {(rest.first + piece.count) % parts_.workload.shards(), rest.count - piece.count};
+  rest.first = (rest.first + piece.count) % parts_.workload.shards();
+  rest.count -= piece.count;
   return piece;
 }
 
@@ -46,9 +51,13 @@ void ExtraWork::cut_into_pieces(RoundState& round) const {
   if (most >= parts_.workload.shards()) return;
   const WorkPlan whole = std::exchange(round.plan, {});
   round.assignments.restart(0);
-  for (std::size_t update = 0; update < whole.size(); ++update)
-    for (ShardRange rest = whole.shards[update]; rest.count > 0;)
-      add_update(round, whole.miner[update], cut_front(rest, most));
+  for (std::size_t update = 0; update < whole.size(); ++update) {
+    ShardRange rest = whole.shards[update];
+    while (rest.count > 0) {
+      const ShardRange piece = cut_front(rest, most);
+      add_update(round, whole.miner[update], piece);
+    }
+  }
   round.one_update_per_miner = round.plan.size() == whole.size();
 }
 
@@ -59,14 +68,17 @@ void ExtraWork::add_update(RoundState& round, MinerIndex miner, ShardRange shard
     assignments.shares_model = parts_.setup.protocol.pieces;
   }
   const std::uint64_t bytes = parts_.workload.assignment_bytes(shards);
-  if (assignments.size() > 0 && assignments.actor.back() == actor_of(miner)) {
-    assignments.bytes.back() += bytes - (assignments.shares_model ? parts_.workload.assignment_bytes({}) : 0);
+  const bool joins_last_assignment = assignments.size() > 0 && assignments.actor.back() == actor_of(miner);
+  if (joins_last_assignment) {
+    // If the updates of an assignment share the model, its bytes count only once.
+    const std::uint64_t shared_bytes = assignments.shares_model ? parts_.workload.assignment_bytes({}) : 0;
+    assignments.bytes.back() += bytes - shared_bytes;
   } else {
     assignments.add(miner, bytes);
     assignments.first_updates.emplace_back();
   }
   round.plan.add(miner, shards, parts_.assigner.weight_of(miner, shards));
-  assignments.first_updates.back() = round.plan.size();
+  assignments.first_updates.back() = round.plan.size();  // The last entry is the end of the last assignment.
 }
 
 void ExtraWork::note_first_responses(std::span<const VirtualTime> arrivals, VirtualTime sent) {
@@ -75,63 +87,103 @@ void ExtraWork::note_first_responses(std::span<const VirtualTime> arrivals, Virt
     if (arrival != kNever) slowest_response_s_ = std::max(slowest_response_s_, seconds(arrival - sent));
 }
 
-std::uint64_t ExtraWork::own_shards(MinerIndex miner) const {
+std::uint64_t ExtraWork::allocated_shards(MinerIndex miner) const {
   const std::uint64_t shards = parts_.assigner.shards()[miner];
-  return shards > 0 ? shards : static_cast<std::uint64_t>(std::max(1.0, parts_.assigner.quota(miner)));
+  if (shards > 0) return shards;
+  return static_cast<std::uint64_t>(std::max(1.0, parts_.assigner.quota(miner)));
 }
 
 std::uint64_t ExtraWork::room_of(MinerIndex miner) const {
   const std::optional<double> deadline_s = parts_.setup.protocol.deadline_s;
   if (!deadline_s || slowest_response_s_ == 0) return parts_.workload.shards();
-  const double room = static_cast<double>(own_shards(miner)) * std::max(1.0, *deadline_s / slowest_response_s_);
+  const double allocations_in_deadline = std::max(1.0, *deadline_s / slowest_response_s_);
+  const double room = static_cast<double>(allocated_shards(miner)) * allocations_in_deadline;
   return static_cast<std::uint64_t>(std::min(room, static_cast<double>(parts_.workload.shards())));
 }
 
-// A retry may double a miner's work.
+// Returns whether twice the miner's share of the shards is within the cap on shares. A retry may double its work.
 bool ExtraWork::retry_fits_cap(MinerIndex miner) const {
   const stake::CappedShareWeighting* const cap = stake::as_capped_share(parts_.setup.stake_weighting);
   if (cap == nullptr) return true;
-  const double share = static_cast<double>(own_shards(miner)) / static_cast<double>(parts_.workload.shards());
+  const double share = static_cast<double>(allocated_shards(miner)) / static_cast<double>(parts_.workload.shards());
   return 2 * share <= cap->maximum_share();
 }
 
-// The lost shards go to as few miners as possible. Each further miner could fail too, and the round would then wait for
-// another deadline.
+std::vector<MinerIndex> ExtraWork::rank_for_retries(Round round, std::vector<MinerIndex> responsive,
+                                                    std::span<const MinerIndex> idle,
+                                                    std::span<const MinerIndex> failed) const {
+  // Begin with the miners that have responded, by descending allocation.
+  const std::uint64_t tie_seed = parts_.tie_seed(RunParts::Tie::stake, round);
+  const auto largest_first = [&](MinerIndex miner) {
+    return std::pair{~allocated_shards(miner), tie_rank(tie_seed, miner)};
+  };
+  std::vector<MinerIndex> miners = std::move(responsive);
+  std::ranges::sort(miners, {}, largest_first);
+
+  // Append the idle miners, except the smallest. One that is smaller than all who have responded may be too slow for a
+  // single shard.
+  const auto quota_of = [this](MinerIndex miner) { return parts_.assigner.quota(miner); };
+  double min_quota = 0;
+  if (!miners.empty()) {
+    const MinerIndex smallest = std::ranges::min(miners, {}, quota_of);
+    min_quota = std::min(1.0, quota_of(smallest));
+  }
+  for (const MinerIndex miner : idle)
+    if (quota_of(miner) >= min_quota) miners.push_back(miner);
+
+  // Move the miners that would exceed the cap to the back, and then those that have failed.
+  const auto fits_cap = [this](MinerIndex miner) { return retry_fits_cap(miner); };
+  const auto has_not_failed = [&](MinerIndex miner) { return !std::ranges::binary_search(failed, miner); };
+  std::ranges::stable_partition(miners, fits_cap);
+  std::ranges::stable_partition(miners, has_not_failed);
+  return miners;
+}
+
+std::vector<ExtraWork::RetryShare> ExtraWork::share_retries(std::span<const MinerIndex> ranked,
+                                                            std::uint64_t shards) const {
+  // Choose the first miners whose allocations together cover the shards. They are as few as possible, because each
+  // further miner could fail too, and the round would then wait for another deadline.
+  std::size_t chosen = 0;
+  std::uint64_t allocated = 0;
+  while (chosen < ranked.size() && allocated < shards) {
+    allocated += allocated_shards(ranked[chosen]);
+    ++chosen;
+  }
+
+  // Give each of them its proportion of the remaining shards. It is rounded up, so the largest miners take what
+  // rounding leaves.
+  std::vector<RetryShare> shares;
+  for (const MinerIndex miner : ranked.first(chosen)) {
+    const std::uint64_t allocation = allocated_shards(miner);
+    const auto part = static_cast<std::uint64_t>((stake::Uint128{allocation} * shards + allocated - 1) / allocated);
+    const std::uint64_t share = std::min(part, room_of(miner));
+    shares.emplace_back(miner, share);
+    shards -= share;
+    allocated -= allocation;
+  }
+  std::ranges::sort(shares);
+  return shares;
+}
+
 std::vector<LostWork> ExtraWork::divide(RoundState& round, std::vector<LostWork> lost,
                                         std::vector<MinerIndex> responsive, std::span<const MinerIndex> idle,
                                         std::span<const MinerIndex> failed) const {
-  const auto quota_of = [this](MinerIndex miner) { return parts_.assigner.quota(miner); };
-  const std::uint64_t tie_seed = parts_.tie_seed(RunParts::Tie::stake, round.number);
-  std::vector<MinerIndex> miners = std::move(responsive);
-  std::ranges::sort(miners, {}, [&](MinerIndex miner) {
-    return std::pair{~own_shards(miner), tie_rank(tie_seed, miner)};
-  });
-  // An idle miner that is smaller than all who have responded may be too slow for a single shard.
-  const double least = miners.empty() ? 0 : std::min(1.0, quota_of(std::ranges::min(miners, {}, quota_of)));
-  for (const MinerIndex miner : idle)
-    if (quota_of(miner) >= least) miners.push_back(miner);
-  std::ranges::stable_partition(miners, [this](MinerIndex miner) { return retry_fits_cap(miner); });
-  std::ranges::stable_partition(miners, [&](MinerIndex miner) { return !std::ranges::binary_search(failed, miner); });
+  const std::vector<MinerIndex> ranked = rank_for_retries(round.number, std::move(responsive), idle, failed);
+  std::uint64_t lost_shards = 0;
+  for (const LostWork& work : lost) lost_shards += work.shards.count;
+  const std::vector<RetryShare> shares = share_retries(ranked, lost_shards);
 
-  std::uint64_t shards = 0, covered = 0;
-  for (const LostWork& work : lost) shards += work.shards.count;
-  std::size_t needed = 0;
-  while (needed < miners.size() && covered < shards) covered += own_shards(miners[needed++]);
-  miners.resize(needed);
-
-  std::vector<std::pair<MinerIndex, std::uint64_t>> parts;  // The largest miners take what rounding leaves.
-  for (const MinerIndex miner : miners) {
-    const auto part = static_cast<std::uint64_t>((stake::Uint128{own_shards(miner)} * shards + covered - 1) / covered);
-    shards -= parts.emplace_back(miner, std::min(part, room_of(miner))).second;
-    covered -= own_shards(miner);
-  }
-  std::ranges::sort(parts);
+  // Fill each miner's share from the lost ranges, beginning with the last range.
   round.assignments.restart(round.plan.size());
-  for (auto [miner, left] : parts)
-    for (; left > 0; left -= round.plan.shards.back().count) {
-      add_update(round, miner, cut_front(lost.back().shards, left));
+  for (const auto& [miner, share] : shares) {
+    std::uint64_t left = share;
+    while (left > 0) {
+      const ShardRange piece = cut_front(lost.back().shards, left);
+      add_update(round, miner, piece);
+      left -= piece.count;
       if (lost.back().shards.count == 0) lost.pop_back();
     }
+  }
   return lost;
 }
 

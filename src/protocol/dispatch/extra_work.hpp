@@ -13,6 +13,7 @@
 
 #include <cstdint>
 #include <span>
+#include <utility>
 #include <vector>
 
 namespace stakemine::protocol {
@@ -56,8 +57,18 @@ class ExtraWork {
                                              std::span<const MinerIndex> failed) const;
 
  private:
+  using RetryShare = std::pair<MinerIndex, std::uint64_t>;  // a miner, and the number of lost shards that it gets
+
+  /// Returns the miners that may get retries, the most suitable first. The lists are those of divide().
+  [[nodiscard]] std::vector<MinerIndex> rank_for_retries(Round round, std::vector<MinerIndex> responsive,
+                                                         std::span<const MinerIndex> idle,
+                                                         std::span<const MinerIndex> failed) const;
+  /// Divides up to so many shards among the first of the ranked miners. The result is sorted by miner.
+  [[nodiscard]] std::vector<RetryShare> share_retries(std::span<const MinerIndex> ranked, std::uint64_t shards) const;
   [[nodiscard]] bool retry_fits_cap(MinerIndex miner) const;
-  [[nodiscard]] std::uint64_t own_shards(MinerIndex miner) const;
+  /// Returns the miner's shards in the round's allocation. If it has none, returns its quota, but at least 1.
+  [[nodiscard]] std::uint64_t allocated_shards(MinerIndex miner) const;
+  /// Removes up to `most` shards from the front of `rest`, and returns them.
   [[nodiscard]] ShardRange cut_front(ShardRange& rest, std::uint64_t most) const;
 
   const RunParts& parts_;

@@ -4,7 +4,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <utility>
 #include <vector>
 
 namespace stakemine::protocol {
@@ -23,9 +22,13 @@ class IdleList {
   void push_back(Entry entry) { entries_.push_back(entry); }
   /// Takes amortised O(position).
   void erase(std::size_t position) {
+    // Close the gap from the front.
     for (std::size_t i = first_ + position; i > first_; --i) entries_[i] = entries_[i - 1];
-    if (2 * ++first_ < entries_.size()) return;
-    entries_.erase(entries_.begin(), entries_.begin() + static_cast<std::ptrdiff_t>(std::exchange(first_, 0)));
+    ++first_;
+    // Remove the entries that have left, once they are half of the vector.
+    if (2 * first_ < entries_.size()) return;
+    entries_.erase(entries_.begin(), entries_.begin() + static_cast<std::ptrdiff_t>(first_));
+    first_ = 0;
   }
 
  private:

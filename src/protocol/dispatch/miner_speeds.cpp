@@ -16,12 +16,15 @@ namespace {
 // This limit keeps the products of speeds and weights, and their sums, finite.
 constexpr double kFastestSpeed = 1e250;
 
+// Returns the median of the speeds that are not 0, or 1 if there is none.
 double median_of_measured(std::vector<double> speeds) {
   std::erase(speeds, 0.0);
   if (speeds.empty()) return 1;
   const auto upper = speeds.begin() + std::ssize(speeds) / 2;
   std::nth_element(speeds.begin(), upper, speeds.end());
-  return speeds.size() % 2 == 1 ? *upper : (*std::max_element(speeds.begin(), upper) + *upper) / 2;
+  if (speeds.size() % 2 == 1) return *upper;
+  const auto lower = std::max_element(speeds.begin(), upper);
+  return (*lower + *upper) / 2;
 }
 
 }  // namespace
@@ -35,14 +38,17 @@ MinerSpeeds::MinerSpeeds(const Population& population, const Workload& workload,
       tallies_(measured_.size()),
       skipped_(apportionment.is_random() ? 0 : measured_.size()) {
   constexpr double kBitsPerByte = 8;
-  if (measured_.empty() || !workload.shards_of_miners().empty()) return;
+  const bool miners_hold_data = !workload.shards_of_miners().empty();
+  if (measured_.empty() || miners_hold_data) return;
+  // Find the mean size of a shard. An assignment without shards has only the model.
   const std::uint64_t bytes = workload.assignment_bytes({0, workload.shards()}) - workload.assignment_bytes({});
   shard_bits_ = kBitsPerByte * static_cast<double>(bytes) / static_cast<double>(workload.shards());
 }
 
 void MinerSpeeds::serialize(Archive& archive) {
   archive(measured_, doubts_);
-  for (Tally& tally : tallies_) archive(tally.earlier_speed);  // An asynchronous update may still be rejected.
+  // Keep the earlier speeds too. An asynchronous update may still be rejected, and reject() needs them.
+  for (Tally& tally : tallies_) archive(tally.earlier_speed);
   if (!skipped_.empty()) archive(skipped_);
 }
 
@@ -52,20 +58,27 @@ void MinerSpeeds::raise_skipped(std::span<double> speeds) const {
   for (std::size_t miner = 0; miner < skipped_.size(); ++miner)
     if (skipped_[miner] == 0) of_workers.push_back(measured_[miner]);
   const double usual = median_of_measured(std::move(of_workers));
-  for (std::size_t miner = 0; miner < skipped_.size(); ++miner)
-    if (measured_[miner] > 0 && measured_[miner] < usual)
-      speeds[miner] = std::min(usual, measured_[miner] * (1.0 + skipped_[miner]));
+  for (std::size_t miner = 0; miner < skipped_.size(); ++miner) {
+    const bool is_known_to_be_slow = measured_[miner] > 0 && measured_[miner] < usual;
+    if (!is_known_to_be_slow) continue;
+    const double raised = measured_[miner] * (1.0 + skipped_[miner]);
+    speeds[miner] = std::min(usual, raised);
+  }
 }
 
 void MinerSpeeds::reject(MinerIndex miner) {
   if (measured_.empty()) return;
   doubts_.resize(measured_.size());
   const double earlier = tallies_[miner].earlier_speed;
-  doubts_[miner] = {std::min(doubts_[miner].most_speed, earlier > 0 ? earlier : kFastestSpeed), true};
+  const double cap = earlier > 0 ? earlier : kFastestSpeed;
+  Doubt& doubt = doubts_[miner];
+  doubt.most_speed = std::min(doubt.most_speed, cap);
+  doubt.is_caught = true;
 }
 
 void MinerSpeeds::confirm(MinerIndex miner) {
-  if (!doubts_.empty() && doubts_[miner].most_speed < HUGE_VAL) doubts_[miner] = {measured_[miner], false};
+  const bool has_cap = !doubts_.empty() && doubts_[miner].most_speed < HUGE_VAL;
+  if (has_cap) doubts_[miner] = {.most_speed = measured_[miner], .is_caught = false};
 }
 
 void MinerSpeeds::limit_doubted(std::span<double> speeds) const {
@@ -81,16 +94,21 @@ void MinerSpeeds::limit_doubted(std::span<double> speeds) const {
 
 std::vector<double> MinerSpeeds::speeds() const {
   std::vector<double> speeds = measured_;
-  if (std::ranges::find(speeds, 0.0) != speeds.end()) std::ranges::replace(speeds, 0.0, median_of_measured(speeds));
-  if (!speeds.empty()) return speeds;
-  speeds.resize(population_.size());
-  for (MinerIndex miner = 0; miner < speeds.size(); ++miner)
-    speeds[miner] = std::min(kFastestSpeed, population_.nominal_speed_flops(miner));
+  const bool are_nominal = speeds.empty();
+  if (are_nominal) {
+    speeds.resize(population_.size());
+    for (MinerIndex miner = 0; miner < speeds.size(); ++miner)
+      speeds[miner] = std::min(kFastestSpeed, population_.nominal_speed_flops(miner));
+    return speeds;
+  }
+  const bool some_are_unmeasured = std::ranges::find(speeds, 0.0) != speeds.end();
+  if (some_are_unmeasured) std::ranges::replace(speeds, 0.0, median_of_measured(speeds));
   return speeds;
 }
 
 void MinerSpeeds::offer_work(std::span<const std::uint64_t> weights) {
   for (std::size_t miner = 0; miner < tallies_.size(); ++miner) tallies_[miner] = {.earlier_speed = measured_[miner]};
+  // Count the round as skipped for each miner with weight. If the miner gets shards, add() resets its count.
   for (std::size_t miner = 0; miner < skipped_.size(); ++miner)
     if (weights[miner] > 0) ++skipped_[miner];
 }
@@ -105,32 +123,39 @@ void MinerSpeeds::weigh(std::span<std::uint64_t> weights) const {
 
 void MinerSpeeds::request_ended(const EndedRequest& request) {
   const Assignments& assignments = request.assignments;
+  const auto& done = assignments.really_done.empty() ? assignments.done : assignments.really_done;
   for (std::size_t index = 0; index < request.responses.arrivals.size(); ++index) {
     const std::size_t first = assignments.first_update_of(index);
+    const std::size_t end = assignments.end_of(index);
+    const auto ranges = std::span{request.plan.shards}.subspan(first, end - first);
     std::uint64_t shards = 0;
-    for (std::size_t update = first; update < assignments.end_of(index); ++update)
-      shards += request.plan.shards[update].count;
+    for (const ShardRange& range : ranges) shards += range.count;
     VirtualTime arrival = request.responses.arrivals[index];
+    // In a tree, use the time that the miner's aggregator has measured.
     if (tree_ != nullptr && arrival != kNever) arrival = request.sent + tree_->response_times()[index];
     const EndedWork work{.miner = request.plan.miner[first],
                          .shards = shards,
                          .sent = request.sent,
                          .began = assignments.began[index],
-                         .done = (assignments.really_done.empty() ? assignments.done : assignments.really_done)[index],
+                         .done = done[index],
                          .arrived = arrival,
                          .ended = request.ended};
-    add({.work = work, .ranges = std::span{request.plan.shards}.subspan(first, assignments.end_of(index) - first)});
+    add({.work = work, .ranges = ranges});
   }
   update_speeds();
 }
 
 double MinerSpeeds::load_of(const Assignment& assignment) const {
   const double cores = population_.groups[population_.group[assignment.work.miner]].host.cores;
-  const double used = assignment.is_on_one_core ? 1 : cores;
+  const double used_cores = assignment.is_on_one_core ? 1 : cores;
   const ShardAmounts* const lengths = unequal_work(workload_);
-  if (lengths == nullptr) return cores * std::ceil(static_cast<double>(assignment.work.shards) / used);
-  return cores *
-         (work_of_busiest_core(*lengths, assignment.ranges, static_cast<std::uint64_t>(used)) / lengths->mean());
+  if (lengths == nullptr) {
+    const double shards_of_busiest_core = std::ceil(static_cast<double>(assignment.work.shards) / used_cores);
+    return cores * shards_of_busiest_core;
+  }
+  const double busiest_flop = work_of_busiest_core(*lengths, assignment.ranges, static_cast<std::uint64_t>(used_cores));
+  const double shards_of_busiest_core = busiest_flop / lengths->mean();
+  return cores * shards_of_busiest_core;
 }
 
 MinerSpeeds::Sample MinerSpeeds::sample_of(const Assignment& assignment) const {
@@ -138,14 +163,23 @@ MinerSpeeds::Sample MinerSpeeds::sample_of(const Assignment& assignment) const {
   const auto since_sent_s = [&](VirtualTime time) { return seconds(std::max(Duration{1}, time - work.sent)); };
   const auto shards = static_cast<double>(work.shards);
   const bool holds_data = !workload_.shards_of_miners().empty();
-  if (work.arrived == kNever) return {holds_data ? shards : load_of(assignment), 2 * since_sent_s(work.ended)};
-  if (holds_data) return {shards, since_sent_s(work.arrived)};
+  if (work.arrived == kNever) {
+    const double load = holds_data ? shards : load_of(assignment);
+    return {.shards = load, .time_s = 2 * since_sent_s(work.ended)};
+  }
+  if (holds_data) return {.shards = shards, .time_s = since_sent_s(work.arrived)};
+
   double compute_s = seconds(work.done - work.began);
-  // A training with a fixed number of steps does not take longer on more shards.
-  if (!workload_.parameters().empty() && unequal_work(workload_) == nullptr)
-    if (const double flops = workload_.flops(work.miner, {0, std::min(work.shards, workload_.shards())}); flops > 0)
-      compute_s *= shards * workload_.flops(work.miner, {0, 1}) / flops;
-  return {load_of(assignment), compute_s};
+  const bool trains_on_equal_shards = !workload_.parameters().empty() && unequal_work(workload_) == nullptr;
+  if (trains_on_equal_shards) {
+    // Scale the time as if each shard had cost as much as a single one. A training with a fixed number of steps does
+    // not take longer on more shards.
+    const ShardRange all_shards{0, std::min(work.shards, workload_.shards())};
+    const ShardRange single_shard{0, 1};
+    const double flops = workload_.flops(work.miner, all_shards);
+    if (flops > 0) compute_s *= shards * workload_.flops(work.miner, single_shard) / flops;
+  }
+  return {.shards = load_of(assignment), .time_s = compute_s};
 }
 
 void MinerSpeeds::add(const Assignment& assignment) {
@@ -154,7 +188,7 @@ void MinerSpeeds::add(const Assignment& assignment) {
   Tally& tally = tallies_[assignment.work.miner];
   if (!skipped_.empty()) skipped_[assignment.work.miner] = 0;
   if (assignment.is_cut_off) {
-    if (sample.time_s > tally.cut_off.time_s) tally.cut_off = sample;
+    if (sample.time_s > tally.cut_off.time_s) tally.cut_off = sample;  // Only the longest wait counts.
     return;
   }
   Sample& sum = assignment.work.arrived == kNever ? tally.missing : tally.arrived;
@@ -162,25 +196,38 @@ void MinerSpeeds::add(const Assignment& assignment) {
   sum.time_s += sample.time_s;
 }
 
+double MinerSpeeds::speed_of_arrived(MinerIndex miner) const {
+  constexpr double kShortestS = 1e-9;
+  const Sample& arrived = tallies_[miner].arrived;
+  const bool holds_data = !workload_.shards_of_miners().empty();
+  if (holds_data) return arrived.shards / arrived.time_s;
+  const double compute_s = arrived.time_s / arrived.shards;
+  const double transfer_s = shard_bits_ / population_.bandwidth_bps[miner];
+  return 1 / std::max(kShortestS, compute_s + transfer_s);
+}
+
 // A missing update gives only an upper bound on the speed. That bound is far too high after a long shard or a short
 // wait, so it may lower the estimate but never raises it.
 double MinerSpeeds::speed_of(MinerIndex miner, double usual) const {
-  constexpr double kShortestS = 1e-9;
   const auto& [arrived, missing, cut_off, earlier_speed] = tallies_[miner];
   if (arrived.shards > 0) {
-    const double shard_s = arrived.time_s / arrived.shards + shard_bits_ / population_.bandwidth_bps[miner];
-    const double speed =
-        workload_.shards_of_miners().empty() ? 1 / std::max(kShortestS, shard_s) : arrived.shards / arrived.time_s;
+    const double speed = speed_of_arrived(miner);
     if (missing.shards == 0) return speed;
-    return std::min(speed, (arrived.shards + missing.shards) / (arrived.shards / speed + missing.time_s));
+    const double all_shards = arrived.shards + missing.shards;
+    const double all_time_s = arrived.shards / speed + missing.time_s;
+    return std::min(speed, all_shards / all_time_s);
   }
+
+  // Nothing has arrived, so estimate the speed from the time waited. Without any assignment, it stays as it is.
   const Sample& waited = missing.shards > 0 ? missing : cut_off;
   if (waited.shards == 0) return measured_[miner];
-  const double speed = waited.shards / waited.time_s, limit = earlier_speed > 0 ? earlier_speed : usual;
+  const double speed = waited.shards / waited.time_s;
+  const double limit = earlier_speed > 0 ? earlier_speed : usual;
   return limit > 0 ? std::min(speed, limit) : speed;
 }
 
 void MinerSpeeds::update_speeds() {
+  // Find the median speed of the miners that have delivered. It caps the speeds of new miners that have not.
   std::vector<double> delivered;
   for (MinerIndex miner = 0; miner < tallies_.size(); ++miner)
     if (tallies_[miner].arrived.shards > 0) delivered.push_back(speed_of(miner, 0));
@@ -188,15 +235,16 @@ void MinerSpeeds::update_speeds() {
   for (MinerIndex miner = 0; miner < tallies_.size(); ++miner) measured_[miner] = speed_of(miner, usual);
 }
 
-// Computing the median speed for each assignment would be too slow. The limit for a miner without a measurement is
-// therefore its number of shards per time, regardless of their lengths and of idle cores.
 void MinerSpeeds::measure(const Assignment& assignment) {
   if (measured_.empty()) return;
   const MinerIndex miner = assignment.work.miner;
   tallies_[miner] = {.earlier_speed = measured_[miner]};
   add(assignment);
+  // Cap a miner without a measurement by its number of shards per time, regardless of their lengths and of idle cores.
+  // Computing the median speed for each assignment would be too slow.
   const double waited_s = tallies_[miner].missing.time_s;
-  measured_[miner] = speed_of(miner, waited_s > 0 ? static_cast<double>(assignment.work.shards) / waited_s : 0);
+  const double cap = waited_s > 0 ? static_cast<double>(assignment.work.shards) / waited_s : 0;
+  measured_[miner] = speed_of(miner, cap);
 }
 
 }  // namespace stakemine::protocol

@@ -74,10 +74,13 @@ class MinerSpeeds final : public WorkObserver {
 
  private:
   struct Sample {
-    double shards = 0, time_s = 0;
+    double shards = 0;
+    double time_s = 0;
   };
   struct Tally {
-    Sample arrived{}, missing{}, cut_off{};
+    Sample arrived{};
+    Sample missing{};
+    Sample cut_off{};
     double earlier_speed = 0;
   };
 
@@ -88,12 +91,19 @@ class MinerSpeeds final : public WorkObserver {
     void serialize(Archive& archive) { archive(most_speed, is_caught); }
   };
 
+  /// Returns the nominal or the measured speed of each miner. A miner that has not been measured gets the median.
   [[nodiscard]] std::vector<double> speeds() const;
+  /// Applies each miner's cap, and then limits the caught miners to the median of the others.
   void limit_doubted(std::span<double> speeds) const;
+  /// Raises the speeds of the miners that have had no shards, up to the median of those that have worked.
   void raise_skipped(std::span<double> speeds) const;
   /// The shards of mean length that all cores together could compute in the time that the assignment needs.
   [[nodiscard]] double load_of(const Assignment& assignment) const;
+  /// Returns the shards and the time with which an assignment counts towards its miner's speed.
   [[nodiscard]] Sample sample_of(const Assignment& assignment) const;
+  /// Returns the speed that the miner's arrived updates show. At least one must have arrived.
+  [[nodiscard]] double speed_of_arrived(MinerIndex miner) const;
+  /// Estimates the miner's speed from its tally.
   /// \param usual caps the speed of a miner that has never been measured and has delivered nothing; 0 means no cap.
   [[nodiscard]] double speed_of(MinerIndex miner, double usual) const;
 

@@ -15,6 +15,7 @@
 namespace stakemine::protocol {
 namespace {
 
+// Sizes are in shards. The *ideal round* is the time in which all workers together compute all shards.
 class PieceSizer {
  public:
   PieceSizer(RunParts& parts, const WorkerPool& workers)
@@ -43,40 +44,61 @@ class PieceSizer {
   stake::CappedStakes stakes_;
 };
 
-// Without heartbeats, a copy must end within the deadline. It should also end before its checker's next crash. Like
-// the miners' declared speeds, their mean uptimes are taken as known.
+// Returns the longest time that a copy should take, which may be infinite.
 double PieceSizer::longest_copy_s() const {
-  constexpr double kShareOfDeadline = 0.8, kShareOfUptime = 0.25, kEndless = std::numeric_limits<double>::infinity();
-  const double by_deadline_s =
-      rules_.heartbeat ? kEndless : kShareOfDeadline * parts_.setup.protocol.deadline_s.value_or(kEndless);
+  constexpr double kShareOfDeadline = 0.8;
+  constexpr double kShareOfUptime = 0.25;
+  // Without heartbeats, a copy must end within the deadline.
+  const std::optional<double> deadline_s = parts_.setup.protocol.deadline_s;
+  double by_deadline_s = std::numeric_limits<double>::infinity();
+  if (!rules_.heartbeat && deadline_s) by_deadline_s = kShareOfDeadline * *deadline_s;
   if (parts_.setup.availability == nullptr) return by_deadline_s;
-  std::vector<std::pair<double, double>> rates;
+
+  // It should also end before its checker's next crash. Like the miners' declared speeds, their mean uptimes are taken
+  // as known.
+  std::vector<std::pair<double, double>> rates;  // a miner's failure rate, and its stake
   for (const MinerIndex miner : workers_.miners())
     rates.emplace_back(parts_.setup.availability->failure_rate(miner), static_cast<double>(stakes_[miner]));
-  const double rate = median_by_weight(std::move(rates));
-  return rate > 0 ? std::min(by_deadline_s, kShareOfUptime / rate) : by_deadline_s;
+  const double median_rate = median_by_weight(std::move(rates));
+  if (median_rate > 0) return std::min(by_deadline_s, kShareOfUptime / median_rate);
+  return by_deadline_s;
 }
 
-// A copy cannot be halved, so its original must be short enough for the smallest checker. At the mean speed per stake,
-// that checker needs the ideal round divided by `factor` for the largest piece.
+// Adapts the piece that the stakes allow to the time that checkers have. A copy cannot be halved, so its original must
+// be short enough for the smallest checker.
 std::uint64_t PieceSizer::fit_to_checkers(std::uint64_t piece) const {
   const std::uint64_t shards = parts_.workload.shards();
   if (piece >= shards) return piece;
   double all_per_s = 0;
   for (WorkerIndex index = 0; index < workers_.size(); ++index) all_per_s += shards_per_s(index);
   if (std::isinf(all_per_s)) return piece;
-  const double ideal_s = static_cast<double>(shards) / all_per_s, time_s = longest_copy_s();
+  const double ideal_s = static_cast<double>(shards) / all_per_s;
+  const double allowed_s = longest_copy_s();
+
+  // With heartbeats, enlarge the piece to save messages.
+  const auto by_stakes = static_cast<double>(piece);
+  double size = by_stakes;
+  if (rules_.heartbeat) size = with_fewer_results(by_stakes, ideal_s);
+  if (std::isinf(allowed_s)) return static_cast<std::uint64_t>(size);
+
+  // Shrink it until the smallest checker can repeat it in the allowed time. At the mean speed per stake, that checker
+  // needs the ideal round divided by `factor` for the piece that the stakes allow.
   const double piece_s = ideal_s / rules_.factor.value_or(GuidedChunks::kDefaultFactor);
-  const auto usual = static_cast<double>(piece);
-  double most = rules_.heartbeat ? with_fewer_results(usual, ideal_s) : usual;
-  if (std::isinf(time_s)) return static_cast<std::uint64_t>(most);
-  most = std::floor(std::min(most, std::max({1.0, usual * time_s / piece_s, least_piece(time_s)})));
-  // A few fast miners can raise the mean speed far above that of the checkers.
-  const std::optional<double> limit_s = rules_.heartbeat ? time_s : parts_.setup.protocol.deadline_s;
-  if (limit_s && checked_in(*limit_s) >= 1 && most > checked_in(*limit_s)) most = std::max(1.0, checked_in(time_s));
-  return static_cast<std::uint64_t>(most);
+  const double by_time = by_stakes * allowed_s / piece_s;
+  const double max_size = std::max({1.0, by_time, least_piece(allowed_s)});
+  size = std::floor(std::min(size, max_size));
+
+  // Shrink it further if the checkers' own speeds show that they would miss the limit. A few fast miners can raise the
+  // mean speed far above that of the checkers.
+  const std::optional<double> limit_s = rules_.heartbeat ? allowed_s : parts_.setup.protocol.deadline_s;
+  if (limit_s) {
+    const double checkable = checked_in(*limit_s);
+    if (checkable >= 1 && size > checkable) size = std::max(1.0, checked_in(allowed_s));
+  }
+  return static_cast<std::uint64_t>(size);
 }
 
+// Returns a piece of at least this size that saves messages.
 // The largest miner sends a result for each of its many pieces. If that takes k ideal rounds, pieces of √k times the
 // size balance its messages against the smallest checker's longer copies, which heartbeats allow.
 double PieceSizer::with_fewer_results(double piece, double ideal_s) const {
@@ -85,24 +107,30 @@ double PieceSizer::with_fewer_results(double piece, double ideal_s) const {
   const WorkerIndex largest = largest_miner();
   const auto shards = static_cast<double>(parts_.workload.shards());
   const double results = shards * stake_of(largest) / all_stake / piece;
-  return std::clamp(piece * std::sqrt(results * messages_s(largest) / ideal_s), piece, shards);
+  const double rounds_of_messages = results * messages_s(largest) / ideal_s;
+  return std::clamp(piece * std::sqrt(rounds_of_messages), piece, shards);
 }
 
+// Returns a lower limit for the size of a piece.
 // With smaller pieces, the fastest miner would spend most of its time on messages. Doing without the slowest checkers
 // is then the smaller loss, provided that half of the other stake can still check a piece within this time.
 double PieceSizer::least_piece(double time_s) const {
   double fastest_per_s = 0;  // The largest miner may be a straggler.
   for (WorkerIndex index = 0; index < workers_.miners().size(); ++index)
     fastest_per_s = std::max(fastest_per_s, shards_per_s(index));
-  return std::min(messages_s(largest_miner()) * fastest_per_s, checked_in(time_s));
+  const double computed_during_messages = messages_s(largest_miner()) * fastest_per_s;
+  return std::min(computed_during_messages, checked_in(time_s));
 }
 
 // Returns the piece that half of the stake beside the largest miner can check within this time, at its own speeds.
 double PieceSizer::checked_in(double time_s) const {
   const WorkerIndex largest = largest_miner();
   std::vector<std::pair<double, double>> others;  // the shards that a miner can check in time, and its stake
-  for (WorkerIndex index = 0; index < workers_.miners().size(); ++index)
-    if (index != largest) others.emplace_back((time_s - messages_s(index)) * shards_per_s(index), stake_of(index));
+  for (WorkerIndex index = 0; index < workers_.miners().size(); ++index) {
+    if (index == largest) continue;
+    const double compute_s = time_s - messages_s(index);
+    others.emplace_back(compute_s * shards_per_s(index), stake_of(index));
+  }
   return others.empty() ? 0 : median_by_weight(std::move(others));
 }
 
@@ -119,23 +147,27 @@ WorkerIndex PieceSizer::largest_miner() const {
 
 double PieceSizer::shards_per_s(WorkerIndex index) const {
   const MinerIndex miner = workers_[index].miner;
-  const Computing shard{.miner = miner, .flops = flops_at_mean_length(parts_.workload, miner, {0, 1}), .shards = 1};
-  if (shard.flops == 0) return std::numeric_limits<double>::infinity();
-  return static_cast<double>(cores_of_worker(parts_, workers_[index])) / parts_.population.usual_compute_s(shard);
+  const double flops = flops_at_mean_length(parts_.workload, miner, {.first = 0, .count = 1});
+  if (flops == 0) return std::numeric_limits<double>::infinity();
+  const double shard_s = parts_.population.usual_compute_s(Computing{.miner = miner, .flops = flops, .shards = 1});
+  const auto cores = static_cast<double>(cores_of_worker(parts_, workers_[index]));
+  return cores / shard_s;
 }
 
 double PieceSizer::messages_s(WorkerIndex index) const {
   const MinerIndex miner = workers_[index].miner;
-  const std::uint64_t bytes =
-      parts_.exchange.held() != nullptr ? kReceiptBytes : parts_.workload.update_message_bytes();
-  return 2 * parts_.population.latency_s[miner] +
-         parts_.population.transmission_s(miner, {0, static_cast<double>(bytes)});
+  const bool sends_receipts = parts_.exchange.held() != nullptr;
+  const std::uint64_t bytes = sends_receipts ? kReceiptBytes : parts_.workload.update_message_bytes();
+  const double upload_s = parts_.population.transmission_s(miner, {.from_node = static_cast<double>(bytes)});
+  return 2 * parts_.population.latency_s[miner] + upload_s;
 }
 
 }  // namespace
 
 std::uint64_t largest_dispatched_piece(RunParts& parts, const WorkerPool& workers) {
-  return PieceSizer{parts, workers}.fit_to_checkers(parts.extra_work.largest_piece_among(workers.miners()));
+  const PieceSizer sizer{parts, workers};
+  const std::uint64_t by_stakes = parts.extra_work.largest_piece_among(workers.miners());
+  return sizer.fit_to_checkers(by_stakes);
 }
 
 }  // namespace stakemine::protocol

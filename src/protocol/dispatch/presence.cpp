@@ -23,23 +23,29 @@ void Presence::keep_working(std::vector<MinerIndex>& miners, VirtualTime now) co
 std::vector<MinerIndex> Presence::idle_miners(std::span<const MinerIndex> busy, VirtualTime now,
                                               std::uint64_t tie_seed) const {
   const std::span<const std::uint64_t> of_clients = setup_.assigner->weights_of_clients();
-  const std::span<const std::uint64_t> usual = of_clients.empty() ? setup_.assigner->weights() : of_clients;
+  const std::span<const std::uint64_t> usual_weights = of_clients.empty() ? setup_.assigner->weights() : of_clients;
   std::vector<MinerIndex> idle;
-  for (MinerIndex miner = 0; miner < usual.size(); ++miner)
-    if (usual[miner] > 0 && !std::ranges::binary_search(busy, miner) && may_work(miner, now) &&
-        (setup_.scheduler == nullptr || setup_.scheduler->weight(miner) > 0))
-      idle.push_back(miner);
+  for (MinerIndex miner = 0; miner < usual_weights.size(); ++miner) {
+    if (usual_weights[miner] == 0) continue;
+    if (std::ranges::binary_search(busy, miner)) continue;
+    if (may_work(miner, now) && is_allowed_by_scheduler(miner)) idle.push_back(miner);
+  }
   const stake::CappedStakes stakes{setup_.cap, setup_.assigner->stakes()};
-  std::ranges::sort(idle, [&](MinerIndex a, MinerIndex b) {
-    return stakes[a] != stakes[b] ? stakes[a] > stakes[b] : tie_rank(tie_seed, a) < tie_rank(tie_seed, b);
+  std::ranges::sort(idle, [&](MinerIndex left, MinerIndex right) {
+    if (stakes[left] != stakes[right]) return stakes[left] > stakes[right];
+    return tie_rank(tie_seed, left) < tie_rank(tie_seed, right);
   });
   return idle;
 }
 
 VirtualTime Presence::first_present(VirtualTime now) const {
-  VirtualTime first = miners_can_leave() ? kNever : now;
-  for (MinerIndex miner = 0; miner < setup_.population->size() && first > now; ++miner)
-    if (is_admitted(miner)) first = std::min(first, has_left(miner, now) ? next_return(miner, now) : now);
+  if (!miners_can_leave()) return now;
+  VirtualTime first = kNever;
+  for (MinerIndex miner = 0; miner < setup_.population->size() && first > now; ++miner) {
+    if (!is_admitted(miner)) continue;
+    const VirtualTime present_from = has_left(miner, now) ? next_return(miner, now) : now;
+    first = std::min(first, present_from);
+  }
   return first;
 }
 
@@ -50,7 +56,8 @@ Duration Presence::latency(MinerIndex miner) const {
 // A miner that leaves sends a goodbye, which always reaches the coordinator. A miner that crashes sends nothing.
 VirtualTime Presence::leave_known_at(MinerIndex miner, VirtualTime from) const {
   if (!miners_can_leave()) return kNever;
-  return later(setup_.availability->down_at(miner, network::WhenDown::leave, from), latency(miner));
+  const VirtualTime leaves = setup_.availability->down_at(miner, network::WhenDown::leave, from);
+  return later(leaves, latency(miner));
 }
 
 Absence Presence::next_absence(MinerIndex miner, VirtualTime from) {
@@ -58,24 +65,35 @@ Absence Presence::next_absence(MinerIndex miner, VirtualTime from) {
   outages_->forget_before(miner, from);
   Absence absence{.fails = outages_->fails_at(miner, from)};
   absence.back = outages_->next_up(miner, absence.fails);
+  // The miner announces its return as soon as it is back and not cut off.
+  VirtualTime announced = absence.back;
   const bool may_be_cut = setup_.messages != nullptr && absence.back != kNever;
-  const VirtualTime announced = may_be_cut ? setup_.messages->cut_until(miner, absence.back) : absence.back;
-  absence.known = std::min(given_up_at(miner, from), later(announced, latency(miner)));
+  if (may_be_cut) announced = setup_.messages->cut_until(miner, absence.back);
+  const VirtualTime notice_arrives = later(announced, latency(miner));
+  const VirtualTime goodbye_arrives = given_up_at(miner, from);
+  absence.known = std::min(goodbye_arrives, notice_arrives);
   return absence;
 }
 
 Assigner::Standing Presence::standing() {
   const MinerIndex miners = setup_.population->size();
   const auto stakes = setup_.payroll->effective_stakes().first(miners);
-  const auto of_payroll = setup_.payroll->excluded().first(setup_.payroll->excluded().empty() ? 0 : miners);
+  auto excluded_by_payroll = setup_.payroll->excluded();
+  if (!excluded_by_payroll.empty()) excluded_by_payroll = excluded_by_payroll.first(miners);
   excluded_.clear();
-  for (MinerIndex miner = 0; setup_.own_data_count_by_stake && miner < miners; ++miner) {
-    if (stakes[miner] > 0 || setup_.population->stake.units[miner] == 0) continue;
-    if (excluded_.empty()) excluded_.assign(of_payroll.begin(), of_payroll.end());
-    excluded_.resize(miners);
+  if (!setup_.own_data_count_by_stake) return {.stakes = stakes, .excluded = excluded_by_payroll};
+
+  // Also exclude the miners that have lost the stake by which their updates would count.
+  for (MinerIndex miner = 0; miner < miners; ++miner) {
+    const bool has_lost_stake = stakes[miner] == 0 && setup_.population->stake.units[miner] != 0;
+    if (!has_lost_stake) continue;
+    if (excluded_.empty()) {
+      excluded_.assign(excluded_by_payroll.begin(), excluded_by_payroll.end());
+      excluded_.resize(miners);
+    }
     excluded_[miner] = 1;
   }
-  return {.stakes = stakes, .excluded = excluded_.empty() ? of_payroll : excluded_};
+  return {.stakes = stakes, .excluded = excluded_.empty() ? excluded_by_payroll : excluded_};
 }
 
 void Presence::take_attendance(VirtualTime now) {
@@ -101,44 +119,60 @@ void Presence::assign(const Occasion& occasion, WorkPlan& plan, Assignments& ass
   take_attendance(occasion.now);
   assigner.leave_out(absent_);
   weights_.clear();
-  const bool is_plain =
+  const bool keeps_weights =
       absent_.empty() && occasion.reputations == nullptr && setup_.speeds == nullptr && setup_.scheduler == nullptr;
-  if (attendance_.all_have_left || is_plain) {
+  if (attendance_.all_have_left || keeps_weights) {
     assigner.assign(occasion.draw, plan, assignments, occasion.runner);
     return;
   }
-  const auto plain = assigner.weights();
-  weights_.assign(plain.begin(), plain.end());
-  if (occasion.reputations != nullptr) occasion.reputations->weigh(weights_);
-  if (setup_.speeds != nullptr) setup_.speeds->weigh(weights_);
+
+  // Let the assigner use changed weights for this one allocation.
+  const auto plain_weights = assigner.weights();
+  weights_.assign(plain_weights.begin(), plain_weights.end());
+  change_weights(occasion);
+  assigner.use_weights(weights_);
+  assigner.assign(occasion.draw, plan, assignments, occasion.runner);
+  if (setup_.speeds != nullptr) setup_.speeds->offer_work(changed_weights());
+  assigner.use_weights(plain_weights);
+}
+
+void Presence::change_weights(const Occasion& occasion) {
   const auto leave_out_absent = [this] {
     for (MinerIndex miner = 0; miner < absent_.size(); ++miner)
       if (absent_[miner] != 0) weights_[miner] = 0;
   };
+  if (occasion.reputations != nullptr) occasion.reputations->weigh(weights_);
+  if (setup_.speeds != nullptr) setup_.speeds->weigh(weights_);
   if (setup_.cap != nullptr) {
-    leave_out_absent();
+    leave_out_absent();  // The cap limits the shares among the miners that are present.
     setup_.cap->cap_again(weights_);
   }
-  if (setup_.scheduler != nullptr)
-    setup_.scheduler->weigh({occasion.round, occasion.draw, occasion.now, assigner.stakes(), occasion.scores, absent_,
-                             occasion.reputations},
-                            weights_);
+  if (setup_.scheduler != nullptr) {
+    const Scheduler::Occasion for_scheduler{.round = occasion.round,
+                                            .draw = occasion.draw,
+                                            .now = occasion.now,
+                                            .stakes = setup_.assigner->stakes(),
+                                            .reputation = occasion.scores,
+                                            .absent = absent_,
+                                            .weighed_by = occasion.reputations};
+    setup_.scheduler->weigh(for_scheduler, weights_);
+  }
   leave_out_absent();
-  assigner.use_weights(weights_);
-  assigner.assign(occasion.draw, plan, assignments, occasion.runner);
-  if (const auto of_clients = assigner.weights_of_clients(); setup_.speeds != nullptr)
-    setup_.speeds->offer_work(of_clients.empty() ? std::span<const std::uint64_t>{weights_} : of_clients);
-  assigner.use_weights(plain);
 }
 
 void Presence::end_round(Round round) {
   if (changed_weights().empty()) return;
-  if (round != first_uncounted_ + uncounted_) count_quotas();
-  if (uncounted_++ == 0) first_uncounted_ = round;
+  // Keep the uncounted rounds consecutive, so that their first round and their number describe them.
+  const bool follows_uncounted_rounds = round == first_uncounted_ + uncounted_;
+  if (!follows_uncounted_rounds) count_quotas();
+  if (uncounted_ == 0) first_uncounted_ = round;
+  ++uncounted_;
 }
 
 void Presence::count_quotas() {
-  if (uncounted_ > 0) setup_.assigner->count_quotas(first_uncounted_, changed_weights(), std::exchange(uncounted_, 0U));
+  if (uncounted_ == 0) return;
+  setup_.assigner->count_quotas(first_uncounted_, changed_weights(), uncounted_);
+  uncounted_ = 0;
 }
 
 void Presence::serialize(Archive& archive) {

@@ -21,13 +21,15 @@ namespace {
 
 constexpr std::uint64_t kStreamOfPolicy = 1;  // Stream 0 of this purpose is the apportionment's.
 
-// The coordinator learns how long a miner has computed only from its update.
+// Returns what a policy may know of an assignment. The coordinator learns how long a miner has computed only from its
+// update.
 stake::PastAssignment as_coordinator_sees(const AssignmentRecord& record) {
   const bool has_arrived = record.arrived != kNever;
+  const VirtualTime end_of_wait = has_arrived ? record.arrived : record.ended;
   return {.miner = record.miner,
           .shards = record.shards.count,
           .sent_s = seconds(record.sent - VirtualTime{}),
-          .time_s = seconds((has_arrived ? record.arrived : record.ended) - record.sent),
+          .time_s = seconds(end_of_wait - record.sent),
           .compute_s = has_arrived ? seconds(record.done - record.began) : 0,
           .outcome = record.outcome};
 }
@@ -76,13 +78,16 @@ void Scheduler::weigh(const Occasion& occasion, std::span<std::uint64_t> weights
   const double units_of_token = std::pow(10.0, setup_.population->stake.decimals);
   for (std::size_t miner = 0; miner < weights.size(); ++miner) {
     tokens_[miner] = static_cast<double>(occasion.stakes[miner]) / units_of_token;
-    present_[miner] = weights[miner] > 0 && (occasion.absent.empty() || occasion.absent[miner] == 0) ? 1 : 0;
+    const bool is_absent = !occasion.absent.empty() && occasion.absent[miner] != 0;
+    present_[miner] = weights[miner] > 0 && !is_absent ? 1 : 0;
   }
   if (policy_ != nullptr && std::ranges::count(present_, 1) > 0) ask_for_weights(occasion.now);
+
+  // For sized chunks, also find the weights without reputation. If a user's policy has changed the weights, the factor
+  // of reputation cannot be divided out.
   plain_weights_.clear();
-  // If a user's policy has changed the weights, the factor of reputation can no longer be divided out.
-  if (sizes_chunks() && occasion.weighed_by != nullptr && std::ranges::equal(weights, weights_))
-    remove_reputation(*occasion.weighed_by);
+  const bool needs_plain_weights = sizes_chunks() && occasion.weighed_by != nullptr;
+  if (needs_plain_weights && std::ranges::equal(weights, weights_)) remove_reputation(*occasion.weighed_by);
   std::ranges::copy(weights_, weights.begin());
 }
 
@@ -101,13 +106,15 @@ void Scheduler::ask_for_weights(VirtualTime now) {
   std::vector<double> chosen = usual;
   config::call_member(*policy_, [&] { policy_->weigh(known(ended_, now), chosen); });
   ended_.clear();
-  if (chosen == usual) return;  // The integers are more exact.
+  if (chosen == usual) return;  // Keep the integer weights, which are more exact.
+
+  // Check the policy's answer. A miner without weight gets none.
   bool somebody_works = false;
   for (std::size_t miner = 0; miner < chosen.size(); ++miner) {
     if (!std::isfinite(chosen[miner]) || chosen[miner] < 0)
       fail(fmt::format("gave miner {} the weight {}; expected a finite number of at least 0", miner, chosen[miner]));
     if (weights_[miner] == 0) chosen[miner] = 0;
-    somebody_works = somebody_works || (chosen[miner] > 0 && present_[miner] != 0);
+    if (chosen[miner] > 0 && present_[miner] != 0) somebody_works = true;
   }
   if (!somebody_works)
     fail(fmt::format("gave the weight 0 to all {} miners that are present; expected a positive weight for one",
@@ -122,14 +129,21 @@ void Scheduler::begin_chunks(std::span<const MinerIndex> miners) {
   median_speed_.reset();
   std::ranges::fill(present_, 0);
   workers_.assign(present_.size(), 0);
-  present_weight_ = most_weight_ = shown_ = 0;
+  present_weight_ = 0;
+  most_weight_ = 0;
+  shown_ = 0;
 }
 
 void Scheduler::count_worker(MinerIndex miner, int change) {
   workers_[miner] += change;
   const std::uint8_t is_present = workers_[miner] > 0 ? 1 : 0;
-  if (std::exchange(present_[miner], is_present) == is_present) return;
-  present_weight_ = is_present != 0 ? present_weight_ + weights_[miner] : present_weight_ - weights_[miner];
+  if (present_[miner] == is_present) return;
+  present_[miner] = is_present;
+  if (is_present != 0) {
+    present_weight_ += weights_[miner];
+  } else {
+    present_weight_ -= weights_[miner];
+  }
   if (guided_) guided_->count_present(miner, change);
   if (plain_guided_) plain_guided_->count_present(miner, change);
   most_weight_ = std::max(most_weight_, present_weight_);
@@ -143,10 +157,11 @@ bool Scheduler::has_lost_much_weight() {
 
 double Scheduler::expected_speed_flops(MinerIndex miner) {
   if (!median_speed_) {
-    std::vector<std::pair<double, double>> miners;
-    for (MinerIndex other = 0; other < weights_.size(); ++other)
-      if (const auto weight = static_cast<double>(weights_[other]); weight > 0)
-        miners.emplace_back(setup_.population->nominal_speed_flops(other) / weight, weight);
+    std::vector<std::pair<double, double>> miners;  // a miner's speed per weight, and its weight
+    for (MinerIndex other = 0; other < weights_.size(); ++other) {
+      const auto weight = static_cast<double>(weights_[other]);
+      if (weight > 0) miners.emplace_back(setup_.population->nominal_speed_flops(other) / weight, weight);
+    }
     median_speed_ = median_by_weight(std::move(miners));
   }
   return *median_speed_ * static_cast<double>(weights_[miner]);
@@ -156,15 +171,22 @@ std::uint64_t Scheduler::chunk(stake::FreeMiner free, std::uint64_t least_usual,
                                std::span<const AssignmentRecord> of_round, VirtualTime now) {
   free.share = static_cast<double>(weights_[free.miner]) / static_cast<double>(present_weight_);
   if (guided_) free.usual = guided_->chunk(known({}, now), free);
-  // A low reputation alone must not leave a miner idle. An idle miner is never checked, so its score could not recover.
-  if (plain_guided_ && free.usual == 0) free.usual = std::min(free.cores, plain_guided_->chunk(known({}, now), free));
+  if (plain_guided_ && free.usual == 0) {
+    // Give a shard to each core if only a low reputation would leave the miner idle. An idle miner is never checked, so
+    // its score could not recover.
+    const std::uint64_t without_reputation = plain_guided_->chunk(known({}, now), free);
+    free.usual = std::min(free.cores, without_reputation);
+  }
   free.usual = std::max(free.usual, least_usual);
   if (chunk_policy_ == nullptr) return free.usual;
+
+  // Ask the user's policy, and show it the assignments that have ended since it was last asked.
+  const std::span<const AssignmentRecord> new_records = of_round.subspan(shown_);
+  shown_ = of_round.size();
   std::vector<stake::PastAssignment> ended;
-  std::ranges::transform(of_round.subspan(std::exchange(shown_, of_round.size())), std::back_inserter(ended),
-                         as_coordinator_sees);
-  const std::int64_t shards =
-      config::call_member(*policy_, [&] { return chunk_policy_->chunk(known(ended, now), free); });
+  std::ranges::transform(new_records, std::back_inserter(ended), as_coordinator_sees);
+  const auto ask_policy = [&] { return chunk_policy_->chunk(known(ended, now), free); };
+  const std::int64_t shards = config::call_member(*policy_, ask_policy);
   if (shards < 0) fail(fmt::format("gave miner {} a chunk of {} shards; expected at least 0", free.miner, shards));
   return static_cast<std::uint64_t>(shards);
 }

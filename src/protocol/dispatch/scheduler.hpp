@@ -27,7 +27,8 @@ class Reputations;
 class Scheduler final : public HistoryObserver {
  public:
   struct Setup {
-    std::uint64_t seed = 0, shards = 0;
+    std::uint64_t seed = 0;
+    std::uint64_t shards = 0;
     const Population* population = nullptr;          ///< must outlive the run
     config::Choice<stake::AllocationPolicy> policy;  ///< may be absent
     std::optional<DispatchConfig> dispatch;
@@ -42,7 +43,8 @@ class Scheduler final : public HistoryObserver {
   void serialize(Archive& archive) override;
 
   struct Occasion {
-    Round round = 0, draw = 0;  ///< `draw` keys the random numbers
+    Round round = 0;
+    Round draw = 0;  ///< keys the random numbers
     VirtualTime now{};
     std::span<const std::uint64_t> stakes;    ///< [n] in units
     std::span<const double> reputation;       ///< [n] or empty
@@ -79,26 +81,32 @@ class Scheduler final : public HistoryObserver {
   [[noreturn]] void fail(std::string_view what) const;
 
  private:
+  /// Returns what a policy may know of the latest allocation.
   [[nodiscard]] stake::AllocationRound known(std::span<const stake::PastAssignment> ended, VirtualTime now);
+  /// Shows the user's policy the miners' shares, checks its answer, and stores it in `weights_`.
   void ask_for_weights(VirtualTime now);
+  /// Sets `plain_weights_` to the weights without the factors of these reputations.
   void remove_reputation(const Reputations& reputations);
 
   Setup setup_;
   std::unique_ptr<stake::AllocationPolicy> policy_;
-  stake::ChunkPolicy* chunk_policy_;                   // the same object, or null
-  std::optional<GuidedChunks> guided_, plain_guided_;  // The second one uses `plain_weights_`.
+  stake::ChunkPolicy* chunk_policy_;  // the same object, or null
+  std::optional<GuidedChunks> guided_;
+  std::optional<GuidedChunks> plain_guided_;  // It uses `plain_weights_`.
   std::vector<stake::PastAssignment> ended_;
 
   // These members describe the latest allocation. The vectors have an entry for each miner.
   Round round_ = 0;
   KeyedRandom random_;
-  std::vector<double> tokens_, cores_;
+  std::vector<double> tokens_;
+  std::vector<double> cores_;
   std::span<const double> reputation_;
   std::vector<std::uint8_t> present_;
   std::vector<std::uint64_t> weights_;
   std::vector<std::uint64_t> plain_weights_;  // before reputation; empty if that is no part of `weights_`
   std::vector<int> workers_;                  // that can get chunks
-  stake::Uint128 present_weight_ = 0, most_weight_ = 0;
+  stake::Uint128 present_weight_ = 0;
+  stake::Uint128 most_weight_ = 0;      // the peak of `present_weight_`
   std::optional<double> median_speed_;  // per weight; it is computed on demand
   std::size_t shown_ = 0;               // records of this round that chunk() has passed on
 };

@@ -29,8 +29,12 @@ ShardAmounts::ShardAmounts(std::vector<double> amounts) : shards_(amounts.size()
   STAKEMINE_ASSERT(!amounts.empty(), "a workload has a shard");
   const auto largest = std::ranges::max_element(amounts);
   largest_shard_ = static_cast<std::uint64_t>(largest - amounts.begin());
-  mean_ = largest_ = *largest;
-  if (std::ranges::min(amounts) == largest_) return;
+  largest_ = *largest;
+  const bool all_are_equal = std::ranges::min(amounts) == largest_;
+  if (all_are_equal) {
+    mean_ = largest_;
+    return;
+  }
   levels_.push_back(std::move(amounts));
   while (levels_.back().size() >= kAmountsInBlock) levels_.push_back(sums_of_whole_blocks(levels_.back()));
   mean_ = sum({.first = 0, .count = shards_}) / static_cast<double>(shards_);
@@ -38,20 +42,34 @@ ShardAmounts::ShardAmounts(std::vector<double> amounts) : shards_(amounts.size()
 
 double ShardAmounts::sum(ShardRange range) const {
   if (are_equal()) return static_cast<double>(range.count) * mean_;
-  std::uint64_t first = range.first, end = range.first + range.count;
+  std::uint64_t first = range.first;
+  std::uint64_t end = range.first + range.count;
   STAKEMINE_ASSERT(std::max(first, range.count) <= shards_, "the shards exist");
-  if (end > shards_) return sum({first, shards_ - first}) + sum({0, end - shards_});
+  const bool wraps_around = end > shards_;
+  if (wraps_around) return sum({first, shards_ - first}) + sum({0, end - shards_});
+
+  // On each level, add the entries at both ends that fill no whole block. The next level has the sums of the rest.
   double total = 0;
-  for (auto level = levels_.begin(); first < end; ++level, first /= kAmountsInBlock, end /= kAmountsInBlock) {
-    while (first < end && first % kAmountsInBlock != 0) total += (*level)[first++];
-    while (first < end && end % kAmountsInBlock != 0) total += (*level)[--end];
+  for (auto level = levels_.begin(); first < end; ++level) {
+    const std::vector<double>& entries = *level;
+    while (first < end && first % kAmountsInBlock != 0) {
+      total += entries[first];
+      ++first;
+    }
+    while (first < end && end % kAmountsInBlock != 0) {
+      --end;
+      total += entries[end];
+    }
+    first /= kAmountsInBlock;
+    end /= kAmountsInBlock;
   }
   return total;
 }
 
 const ShardAmounts* unequal_work(const Workload& workload) {
   const ShardLengths* const lengths = workload.lengths();
-  return lengths == nullptr || lengths->work_flop.are_equal() ? nullptr : &lengths->work_flop;
+  if (lengths == nullptr || lengths->work_flop.are_equal()) return nullptr;
+  return &lengths->work_flop;
 }
 
 std::optional<double> Workload::share_of_work(ShardRange shards) const {
@@ -71,6 +89,7 @@ double work_of_busiest_core(const ShardAmounts& work, std::span<const ShardRange
     for (std::uint64_t shard = range.first; shard < range.first + range.count; ++shard) {
       double end = work.of(shard % work.shards());
       if (ends.size() == cores) {
+        // All cores have work, so the shard goes to the one that ends first.
         end += ends.top();
         ends.pop();
       }
@@ -83,14 +102,16 @@ double work_of_busiest_core(const ShardAmounts& work, std::span<const ShardRange
 
 double flops_at_mean_length(const Workload& workload, std::uint32_t miner, ShardRange shards) {
   const ShardAmounts* const work = unequal_work(workload);
-  return work == nullptr ? workload.flops(miner, shards) : static_cast<double>(shards.count) * work->mean();
+  if (work == nullptr) return workload.flops(miner, shards);
+  return static_cast<double>(shards.count) * work->mean();
 }
 
 std::uint64_t bytes_at_mean_length(const Workload& workload, ShardRange shards) {
   const ShardLengths* const lengths = workload.lengths();
   if (lengths == nullptr || lengths->size_bytes.are_equal()) return workload.assignment_bytes(shards);
-  return byte_count(static_cast<double>(workload.assignment_bytes({})) +
-                    static_cast<double>(shards.count) * lengths->size_bytes.mean());
+  const auto model_bytes = static_cast<double>(workload.assignment_bytes({}));
+  const double shard_bytes = static_cast<double>(shards.count) * lengths->size_bytes.mean();
+  return byte_count(model_bytes + shard_bytes);
 }
 
 }  // namespace stakemine::protocol

@@ -34,8 +34,10 @@ class ShardAmounts {
   [[nodiscard]] std::uint64_t largest_shard() const { return largest_shard_; }
 
  private:
-  std::uint64_t shards_, largest_shard_ = 0;
-  double largest_ = 0, mean_ = 0;
+  std::uint64_t shards_;
+  std::uint64_t largest_shard_ = 0;
+  double largest_ = 0;
+  double mean_ = 0;
   // Level 0 has the numbers, and each further level has the sums of blocks of the level before. Prefix sums would be
   // simpler, but their differences would lose the digits of a short shard that follows a very long one.
   std::vector<std::vector<double>> levels_;

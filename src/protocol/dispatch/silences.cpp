@@ -22,30 +22,47 @@ VirtualTime Silences::look_back(MinerIndex miner, VirtualTime now) {
 }
 
 VirtualTime Silences::end_of_outages(MinerIndex miner, VirtualTime time) const {
-  return std::max(nodes_ ? nodes_->down_until(miner, time) : time,
-                  messages_ != nullptr ? messages_->end_of_cuts(messages_->hop_of(miner), time) : time);
+  const VirtualTime down_until = nodes_ ? nodes_->down_until(miner, time) : time;
+  VirtualTime cut_until = time;
+  if (messages_ != nullptr) cut_until = messages_->end_of_cuts(messages_->hop_of(miner), time);
+  return std::max(down_until, cut_until);
+}
+
+VirtualTime Silences::next_outage(MinerIndex miner, VirtualTime earliest, VirtualTime from) {
+  const VirtualTime down = nodes_ ? nodes_->next_down(miner, earliest, from) : kNever;
+  if (messages_ == nullptr) return down;
+  const VirtualTime cut = messages_->first_cut(messages_->hop_of(miner), from).time;
+  return std::min(down, cut);
 }
 
 VirtualTime Silences::begin_around(MinerIndex miner, VirtualTime time, VirtualTime now) {
+  constexpr int kFinestShare = 1024;  // The smallest step is the deadline divided by this.
   const VirtualTime earliest = look_back(miner, now);
-  // A deadline may contain many outages. So the search begins at a recent time at which the miner was heard.
-  constexpr int kFinestShare = 1024;
+  const auto is_silent_at = [&](VirtualTime moment) { return end_of_outages(miner, moment) > moment; };
+
+  // Go back in doubling steps to a recent time at which the miner was heard. A deadline may contain many outages, and
+  // the search can skip those before that time.
   VirtualTime heard = std::max(earliest, time - Duration{1});
-  while (heard > earliest && end_of_outages(miner, heard) > heard)
-    heard = std::max(earliest, heard - std::max(time - heard, deadline_ / kFinestShare));
+  while (heard > earliest && is_silent_at(heard)) {
+    const Duration step = std::max(time - heard, deadline_ / kFinestShare);
+    heard = std::max(earliest, heard - step);
+  }
+
+  // Go forward from silence to silence, until one lasts until `time`.
   for (;;) {
-    const VirtualTime begins =
-        std::min(nodes_ ? nodes_->next_down(miner, earliest, heard) : kNever,
-                 messages_ != nullptr ? messages_->first_cut(messages_->hop_of(miner), heard).time : kNever);
-    for (heard = begins; heard < time && end_of_outages(miner, heard) > heard;) heard = end_of_outages(miner, heard);
-    if (heard >= time) return begins;
+    const VirtualTime begins = next_outage(miner, earliest, heard);
+    VirtualTime ends = begins;
+    while (ends < time && is_silent_at(ends)) ends = end_of_outages(miner, ends);
+    if (ends >= time) return begins;
+    heard = ends;
   }
 }
 
 bool Silences::is_given_up(MinerIndex miner, VirtualTime now) {
-  const bool is_silent = (present_ != nullptr && present_->down_until(miner, now) > now) ||
-                         (has_cuts_ && messages_->end_of_cuts(messages_->hop_of(miner), now) > now);
-  return is_silent && has_been_silent(miner, now);
+  const bool is_down = present_ != nullptr && present_->down_until(miner, now) > now;
+  if (is_down) return has_been_silent(miner, now);
+  const bool is_cut_off = has_cuts_ && messages_->end_of_cuts(messages_->hop_of(miner), now) > now;
+  return is_cut_off && has_been_silent(miner, now);
 }
 
 network::FirstCut Silences::cut_before(MinerIndex miner, VirtualTime now) const {
@@ -61,7 +78,8 @@ Duration Silences::delay_of_round_trip(MinerIndex miner, std::uint64_t message, 
   if (there.lost || there.retransmission_delay >= deadline_) return deadline_;
   const VirtualTime answered = later(time, there.retransmission_delay);
   const network::MessageFate back = messages_->fate(miner, network::Direction::to_node, message, answered);
-  return back.lost ? deadline_ : later(answered, back.retransmission_delay) - time;
+  if (back.lost) return deadline_;
+  return later(answered, back.retransmission_delay) - time;
 }
 
 VirtualTime Silences::reconnects_at(MinerIndex miner, std::uint64_t tag, VirtualTime now) {
@@ -70,11 +88,14 @@ VirtualTime Silences::reconnects_at(MinerIndex miner, std::uint64_t tag, Virtual
   for (std::uint64_t attempt = 0; attempt < network::kOutagesAhead; ++attempt) {
     if (nodes_) time = nodes_->next_up(miner, time);
     if (time == kNever || messages_ == nullptr) return time;
-    if (const VirtualTime ends = messages_->end_of_cuts(messages_->hop_of(miner), time); ends > time) {
-      time = ends;
+    const VirtualTime cut_until = messages_->end_of_cuts(messages_->hop_of(miner), time);
+    if (cut_until > time) {
+      time = cut_until;
       continue;
     }
-    const Duration delay = delay_of_round_trip(miner, tie_rank(tag + 1, attempt), time);
+    // The miner is up and not cut off, so try a round trip. Each attempt has its own key for the random draws.
+    const std::uint64_t message = tie_rank(tag + 1, attempt);
+    const Duration delay = delay_of_round_trip(miner, message, time);
     if (delay < deadline_) return later(time, delay);
     time = later(time, deadline_);
   }

@@ -33,7 +33,8 @@ class Silences {
   [[nodiscard]] VirtualTime reconnects_at(MinerIndex miner, std::uint64_t tag, VirtualTime now);
   /// Returns the end of the cuts around this time that concern all miners, or that time if there is none.
   [[nodiscard]] VirtualTime end_of_hub_outage(VirtualTime now) const {
-    return has_cuts_ ? messages_->end_of_cuts({.one = {}, .other = {.is_hub = true}}, now) : now;
+    if (!has_cuts_) return now;
+    return messages_->end_of_cuts({.one = {}, .other = {.is_hub = true}}, now);
   }
 
  private:
@@ -41,10 +42,13 @@ class Silences {
   VirtualTime look_back(MinerIndex miner, VirtualTime now);
   /// Returns the latest end of the miner's outages that contain `time`, or `time` if there is none.
   [[nodiscard]] VirtualTime end_of_outages(MinerIndex miner, VirtualTime time) const;
+  /// Returns the first time at or after `from` at which the miner is down or cut off, or kNever.
+  /// \param earliest is the result of look_back().
+  [[nodiscard]] VirtualTime next_outage(MinerIndex miner, VirtualTime earliest, VirtualTime from);
   /// Returns how long retransmissions delay a round trip. It is at least a deadline if the round trip fails.
   [[nodiscard]] Duration delay_of_round_trip(MinerIndex miner, std::uint64_t message, VirtualTime time) const;
 
-  const network::Availability* present_;
+  const network::Availability* present_;  // the original of `nodes_`, for questions about the present
   // This is a copy. The cursors of the original are at the present, and would replay all outages to find an earlier
   // one.
   std::optional<network::Availability> nodes_;

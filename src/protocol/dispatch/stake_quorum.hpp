@@ -30,7 +30,8 @@ class StakeQuorum final : public engine::WaitCondition {
   /// If none of the asked miners has stake, the quorum is never reached.
   [[nodiscard]] bool is_met_by(std::uint64_t index) override {
     held_ += static_cast<double>(stakes_[miner_of(asked_[index])]);
-    return (other_ != nullptr && other_->is_met_by(index)) || is_reached();
+    const bool is_other_met = other_ != nullptr && other_->is_met_by(index);
+    return is_other_met || is_reached();
   }
   [[nodiscard]] bool breaks_ties() const override { return true; }
   [[nodiscard]] bool is_reached() const { return held_ > 0 && held_ >= needed_; }
@@ -39,7 +40,8 @@ class StakeQuorum final : public engine::WaitCondition {
   std::span<const engine::ActorId> asked_;
   std::span<const std::uint64_t> stakes_;
   engine::WaitCondition* other_;
-  double needed_ = 0, held_ = 0;
+  double needed_ = 0;
+  double held_ = 0;
 };
 
 }  // namespace stakemine::protocol

@@ -18,8 +18,13 @@ class UpdateList {
  public:
   void push_back(std::size_t update) {
     STAKEMINE_ASSERT(update <= std::numeric_limits<std::uint32_t>::max(), "indices of updates have 32 bits");
-    if (size_ == few_.size()) many_ = std::make_unique<std::vector<std::uint32_t>>(few_.begin(), few_.end());
-    (size_ < few_.size() ? few_[size_] : many_->emplace_back()) = static_cast<std::uint32_t>(update);
+    const auto index = static_cast<std::uint32_t>(update);
+    if (size_ < few_.size()) {
+      few_[size_] = index;
+    } else {
+      if (many_ == nullptr) many_ = std::make_unique<std::vector<std::uint32_t>>(few_.begin(), few_.end());
+      many_->push_back(index);
+    }
     ++size_;
   }
 

@@ -15,24 +15,29 @@ namespace stakemine::protocol {
 class WorkerTimeline {
  public:
   struct Interval {
-    VirtualTime began{}, done{};
+    VirtualTime began{};
+    VirtualTime done{};
     VirtualTime ready{};  ///< when the chunk before it was done
   };
 
   /// Adds the interval of a chunk, and returns it, shortened so that it overlaps no other.
   /// \param done is kNever if the chunk is unfinished. \param latest is the start of a later, unfinished chunk.
   Interval add(VirtualTime began, VirtualTime done, std::optional<VirtualTime> latest = std::nullopt) {
+    // End before the next interval begins, and begin after the previous one has ended.
     const auto next = std::ranges::upper_bound(intervals_, done, {}, &Interval::done);
     if (next != intervals_.end()) done = std::min(done, next->began);
     const VirtualTime ready = next == intervals_.begin() ? VirtualTime{} : std::prev(next)->done;
-    Interval added{.began = std::min(done, std::max(began, ready)), .done = done, .ready = ready};
+    began = std::max(began, ready);
+    began = std::min(began, done);
+    Interval added{.began = began, .done = done, .ready = ready};
     if (latest) added.done = std::clamp(*latest, added.began, added.done);
     if (done != kNever) intervals_.insert(next, added);
     return added;
   }
 
   void forget_before(VirtualTime time) {
-    intervals_.erase(intervals_.begin(), std::ranges::lower_bound(intervals_, time, {}, &Interval::done));
+    const auto first_kept = std::ranges::lower_bound(intervals_, time, {}, &Interval::done);
+    intervals_.erase(intervals_.begin(), first_kept);
   }
 
  private:
