@@ -17,7 +17,8 @@ struct AssignmentBody {
 /// The body of an assignment of other shards than those of the first plan.
 struct NewAssignmentBody {
   std::uint64_t tag = 0;
-  std::uint32_t first_shard = 0, shards = 0;
+  std::uint32_t first_shard = 0;
+  std::uint32_t shards = 0;
   Duration head_start{};
 };
 

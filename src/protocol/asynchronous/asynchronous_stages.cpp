@@ -47,9 +47,10 @@ Conversation& AsynchronousStages::conversation_of(std::uint64_t tag) {
 bool AsynchronousStages::begin() {
   ContextAhead ahead{parts_.post->context()};
   has_voted_ = false;
-  advance(run_stages(stages_, round_, ahead), ahead);
+  const bool has_request = run_stages(stages_, round_, ahead);
+  advance(has_request, ahead);
   if (ahead.is_ahead()) {
-    wake_at(ahead.now());
+    wake_at(ahead.now());  // Wait until the engine's time has caught up with that of the stages.
   } else if (is_voting_) {
     send_vote();
   }
@@ -65,12 +66,16 @@ void AsynchronousStages::advance(bool has_request, ContextAhead& ahead) {
   while (has_request) {
     const Request& request = round_.request;
     if ((request.tag & kStageTag) == kRatingTag) {
-      has_request = continue_stages(stages_, round_, ratings_.ask(*stages_[round_.stage]), ahead);
+      // No round waits for ratings, so their responses are known at once.
+      const engine::Responses responses = ratings_.ask(*stages_[round_.stage]);
+      has_request = continue_stages(stages_, round_, responses, ahead);
     } else if (request.targets.empty()) {
-      ahead.go_to(later(round_.request_sent, request.timeout.value_or(Duration{0})));
+      // A request to nobody only lets time pass.
+      const Duration wait = request.timeout.value_or(Duration{0});
+      ahead.go_to(later(round_.request_sent, wait));
       has_request = continue_stages(stages_, round_, {}, ahead);
     } else {
-      break;
+      break;  // This is a vote, which needs real messages.
     }
   }
   is_voting_ = has_request;
@@ -78,15 +83,19 @@ void AsynchronousStages::advance(bool has_request, ContextAhead& ahead) {
 
 void AsynchronousStages::send_vote() {
   has_voted_ = true;
-  parts_.post->begin(*round_.single_messages, parts_.post->context().now(), [this] {
-    ContextAhead ahead{parts_.post->context()};
-    advance(continue_stages(stages_, round_, round_.single_messages->responses(), ahead), ahead);
-    if (is_voting_ && !ahead.is_ahead()) {
-      send_vote();
-    } else {
-      wake_at(ahead.now());
-    }
-  });
+  const VirtualTime now = parts_.post->context().now();
+  parts_.post->begin(*round_.single_messages, now, [this] { continue_after_vote(); });
+}
+
+void AsynchronousStages::continue_after_vote() {
+  ContextAhead ahead{parts_.post->context()};
+  const bool has_request = continue_stages(stages_, round_, round_.single_messages->responses(), ahead);
+  advance(has_request, ahead);
+  if (is_voting_ && !ahead.is_ahead()) {
+    send_vote();
+  } else {
+    wake_at(ahead.now());
+  }
 }
 
 void AsynchronousStages::wake_at(VirtualTime time) const {

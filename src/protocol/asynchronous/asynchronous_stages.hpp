@@ -47,14 +47,19 @@ class AsynchronousStages {
 
   /// Goes on until a stage needs the validators' responses, or until the round is complete.
   void advance(bool has_request, ContextAhead& ahead);
+  /// Sends the round's request to the validators.
   void send_vote();
+  /// Passes their responses to the stage and goes on. It then sends the next vote if that is due, or sets the timer.
+  void continue_after_vote();
+  /// Sets the timer MessageKind::stages_over.
   void wake_at(VirtualTime time) const;
 
   RunParts& parts_;
   RoundPipeline& stages_;
   RoundState& round_;
   RatingTraffic ratings_;
-  bool is_voting_ = false, has_voted_ = false;
+  bool is_voting_ = false;
+  bool has_voted_ = false;
 };
 
 }  // namespace stakemine::protocol

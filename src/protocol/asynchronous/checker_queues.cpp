@@ -8,18 +8,22 @@
 
 namespace stakemine::protocol {
 
-// Rejection sampling nearly always succeeds in a few attempts. Otherwise, all candidates are listed.
 std::optional<MinerIndex> CheckerQueues::draw_checker(const WorkPiece& piece, const CheckerPool& pool) {
   constexpr std::uint64_t kQueuesNode = std::uint64_t{1} << 35U;  // No miner's own draws use this key.
   constexpr int kQuickAttempts = 16;
-  KeyedRandom random{seed_, Purpose::allocation_order, kQueuesNode, ++draws_};
+  ++draws_;
+  KeyedRandom random{seed_, Purpose::allocation_order, kQueuesNode, draws_};
   const auto is_eligible = [&](MinerIndex miner) {
     return std::ranges::count(piece.asked, miner) == 0 && pool.may_check(miner);
   };
+
+  // Try rejection sampling, which nearly always succeeds in a few attempts.
   for (int attempt = 0; attempt < kQuickAttempts && !pool.working.empty(); ++attempt) {
     const MinerIndex miner = pool.working[random.below(pool.working.size())];
     if (is_eligible(miner)) return miner;
   }
+
+  // Otherwise list the eligible miners that have work, or all eligible miners if there is none.
   std::vector<MinerIndex> candidates;
   std::ranges::copy_if(pool.working, std::back_inserter(candidates), is_eligible);
   if (candidates.empty()) {
@@ -38,7 +42,9 @@ void CheckerQueues::push(MinerIndex checker, WorkPiece piece) {
 
 std::optional<WorkPiece> CheckerQueues::pop(MinerIndex checker) {
   const auto oldest = pieces_.lower_bound({checker, 0});
-  if (oldest == pieces_.end() || oldest->first.first != checker) return std::nullopt;
+  if (oldest == pieces_.end()) return std::nullopt;
+  const MinerIndex checker_of_oldest = oldest->first.first;
+  if (checker_of_oldest != checker) return std::nullopt;
   WorkPiece piece = std::move(oldest->second);
   pieces_.erase(oldest);
   --backlogs_[piece.author()];

@@ -7,6 +7,19 @@
 #include <utility>
 
 namespace stakemine::protocol {
+namespace {
+
+// Returns whether two copies will have equal numbers. Attackers make their numbers only when the round ends, so the
+// miners' behaviours decide.
+bool copies_will_agree(const Population& population, const WorkPiece::Copy& first, const WorkPiece::Copy& second) {
+  const MinerIndex first_miner = first.ended.record.miner;
+  const MinerIndex second_miner = second.ended.record.miner;
+  if (population.behavior(first_miner).is_honest()) return population.behavior(second_miner).is_honest();
+  const bool is_same_copy = &first == &second;
+  return is_same_copy || forge_alike(population, first_miner, second_miner);
+}
+
+}  // namespace
 
 std::uint32_t OwedWork::most_copies() const {
   return parts_.setup.verification != nullptr ? parts_.setup.verification->maximum_copies() : 1;
@@ -19,8 +32,8 @@ std::optional<WorkPiece> OwedWork::pop_copy(MinerIndex checker) {
 }
 
 std::optional<WorkPiece> OwedWork::pop_waiting(MinerIndex miner) {
-  const auto found = std::ranges::find_if(
-      waiting_, [miner](const WorkPiece& piece) { return std::ranges::count(piece.asked, miner) == 0; });
+  const auto is_new_to_miner = [miner](const WorkPiece& piece) { return std::ranges::count(piece.asked, miner) == 0; };
+  const auto found = std::ranges::find_if(waiting_, is_new_to_miner);
   if (found == waiting_.end()) return std::nullopt;
   WorkPiece piece = std::move(*found);
   waiting_.erase(found);
@@ -32,7 +45,8 @@ const WorkPiece* OwedWork::give_to(MinerIndex miner) {
   std::optional<WorkPiece> next = pop_copy(miner);
   if (!next) next = pop_waiting(miner);
   if (!next) return nullptr;
-  WorkPiece& piece = given_[miner] = std::move(*next);
+  WorkPiece& piece = given_[miner];
+  piece = std::move(*next);
   piece.asked.push_back(miner);
   return &piece;
 }
@@ -42,7 +56,8 @@ void OwedWork::release_copies(MinerIndex checker) {
 }
 
 std::vector<MinerIndex> OwedWork::draw_checkers(const CheckerPool& pool) {
-  for (WorkPiece& piece : std::exchange(undrawn_, {})) {
+  std::vector<WorkPiece> pieces = std::exchange(undrawn_, {});
+  for (WorkPiece& piece : pieces) {
     if (const std::optional<MinerIndex> checker = checks_.draw_checker(piece, pool)) {
       checks_.push(*checker, std::move(piece));
       to_wake_.push_back(*checker);
@@ -66,29 +81,27 @@ WorkPiece OwedWork::take_from(MinerIndex miner, ShardRange shards, std::uint64_t
   return {.shards = shards, .draw = random.uniform(), .asked = {miner}};
 }
 
-// Attackers make their numbers only when the round ends. Until then, their behaviours decide which copies agree.
 bool OwedWork::needs_another(const WorkPiece& piece) const {
+  if (!is_used()) return false;
   const std::size_t reassign = parts_.setup.protocol.reassign;
-  if (!is_used() || piece.asked.size() >= std::min<std::size_t>(most_copies() + reassign, parts_.population.size()))
-    return false;
+  const std::size_t max_asked = std::min<std::size_t>(most_copies() + reassign, parts_.population.size());
+  if (piece.asked.size() >= max_asked) return false;
+  // If no update has arrived, the piece needs a retry while one is left.
   if (piece.copies.empty()) return piece.asked.size() <= reassign;
   if (piece.copies.size() >= most_copies()) return false;
-  const auto agree = [&miners = parts_.population](const WorkPiece::Copy& one, const WorkPiece::Copy& other) {
-    const MinerIndex a = one.ended.record.miner, b = other.ended.record.miner;
-    if (miners.behavior(a).is_honest()) return miners.behavior(b).is_honest();
-    return &one == &other || forge_alike(miners, a, b);
-  };
+
+  // Ask the verification. The value of a copy is the index of the first copy that agrees with it.
   std::vector<UpdateCopy> copies;
   for (const WorkPiece::Copy& copy : piece.copies) {
-    const auto first =
-        std::ranges::find_if(piece.copies, [&](const WorkPiece::Copy& other) { return agree(copy, other); });
-    copies.push_back({.value = static_cast<std::size_t>(first - piece.copies.begin()),
-                      .passed = round_.checks_passed.empty() ? 0 : round_.checks_passed[copy.ended.record.miner]});
+    const auto agrees = [&](const WorkPiece::Copy& other) { return copies_will_agree(parts_.population, copy, other); };
+    const auto first_agreeing = std::ranges::find_if(piece.copies, agrees);
+    const MinerIndex miner = copy.ended.record.miner;
+    copies.push_back({.value = static_cast<std::size_t>(first_agreeing - piece.copies.begin()),
+                      .passed = round_.checks_passed.empty() ? 0 : round_.checks_passed[miner]});
   }
   return parts_.setup.verification->judge(copies, piece.draw).kind == Verdict::Kind::more;
 }
 
-// The queue would grow without end if nobody could take its pieces.
 std::optional<WorkPiece> OwedWork::pass_on(WorkPiece piece) {
   constexpr std::size_t kMostForEachMiner = 4;
   if (!needs_another(piece)) return piece;
@@ -97,6 +110,8 @@ std::optional<WorkPiece> OwedWork::pass_on(WorkPiece piece) {
   } else {
     undrawn_.push_back(std::move(piece));
   }
+  // Give up the oldest waiting piece if too many are queued. The queue would grow without end if nobody could take its
+  // pieces.
   const std::size_t queued = waiting_.size() + checks_.size() + undrawn_.size();
   if (waiting_.empty() || queued <= kMostForEachMiner * parts_.population.size()) return std::nullopt;
   WorkPiece oldest = std::move(waiting_.front());

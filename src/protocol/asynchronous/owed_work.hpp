@@ -48,18 +48,21 @@ class OwedWork {
 
  private:
   [[nodiscard]] std::uint32_t most_copies() const;
+  /// Whether a further miner must compute the piece, as a retry or as a copy.
   [[nodiscard]] bool needs_another(const WorkPiece& piece) const;
+  /// Removes the checker's oldest copy, and lists its author to be woken, because the author's backlog has shrunk.
   [[nodiscard]] std::optional<WorkPiece> pop_copy(MinerIndex checker);
+  /// Removes the oldest waiting piece that the miner has not had yet.
   [[nodiscard]] std::optional<WorkPiece> pop_waiting(MinerIndex miner);
 
   const RunParts& parts_;
   const RoundState& round_;
   std::deque<WorkPiece> waiting_;  // for any miner
   CheckerQueues checks_;
-  std::map<MinerIndex, WorkPiece> given_;
+  std::map<MinerIndex, WorkPiece> given_;  // by the miner that works on it
 
   // These two are empty between events.
-  std::vector<WorkPiece> undrawn_;
+  std::vector<WorkPiece> undrawn_;  // copies that have no checker yet
   std::vector<MinerIndex> to_wake_;
 };
 

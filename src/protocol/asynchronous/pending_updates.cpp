@@ -7,11 +7,18 @@
 
 namespace stakemine::protocol {
 
+// A null handle is stored as an update without values.
 void UpdateHandle::serialize(Archive& archive) {
-  OrderedUpdate none;
-  OrderedUpdate& update = *this && !archive.reads() ? **this : none;
+  OrderedUpdate temporary;
+  const bool saves_update = get() != nullptr && !archive.reads();
+  OrderedUpdate& update = saves_update ? *get() : temporary;
   archive(update.values, update.true_values, update.reported_samples);
-  if (archive.reads()) *this = {none.values.empty() ? nullptr : std::make_shared<OrderedUpdate>(std::move(none))};
+  if (!archive.reads()) return;
+  if (temporary.values.empty()) {
+    reset();
+  } else {
+    *this = {std::make_shared<OrderedUpdate>(std::move(temporary))};
+  }
 }
 
 UpdateHandle PendingUpdates::order(MinerIndex miner, ShardRange shards) {
@@ -34,11 +41,12 @@ Conversation::Computation PendingUpdates::hand_over_last() {
   if (snapshot_ == nullptr) snapshot_ = model->snapshot();
   if (snapshot_ == nullptr) return nullptr;
   orders_.back().is_with_miner = true;
-  return [this, model, size = parts_.workload.update_size(), next = orders_.back(),
-          sent = snapshot_](std::vector<double>& values) {
+  const std::size_t size = parts_.workload.update_size();
+  // The computation keeps its own order and snapshot, because compute_all() may drop them before it runs.
+  return [this, model, size, last = orders_.back(), snapshot = snapshot_](std::vector<double>& values) {
     values.resize(size);
-    make_release(next);
-    model->compute_on(sent.get(), next.miner, next.shards, values);
+    make_release(last);
+    model->compute_on(snapshot.get(), last.miner, last.shards, values);
   };
 }
 
@@ -48,28 +56,32 @@ void PendingUpdates::make_release(const Order& order) const {
 
 void PendingUpdates::compute(const Order& order) const {
   Workload& workload = parts_.workload;
+  // Compute the update even if its assignment has timed out. It may still change the miner's memory.
   const std::shared_ptr<OrderedUpdate> wanted = order.update.lock();
-  OrderedUpdate unwanted;  // It may still change the miner's memory.
+  OrderedUpdate unwanted;
   OrderedUpdate& update = wanted != nullptr ? *wanted : unwanted;
   if (!order.is_with_miner) {
     update.values.resize(workload.update_size());
     make_release(order);
-    if (own_.contains(order.miner)) workload.compute(order.miner, order.shards, update.values);
+    if (local_miners_.contains(order.miner)) workload.compute(order.miner, order.shards, update.values);
     update.reported_samples = workload.reported_samples(order.miner);
   }
+
+  // Verification also needs the true values of an attacker's update.
   if (parts_.setup.verification == nullptr || parts_.population.behavior(order.miner).is_honest()) return;
   if (!workload.can_recompute()) return;
   update.true_values.resize(workload.update_size());
   workload.recompute(order.miner, order.shards, update.true_values);
 }
 
-// The first order of a miner stands for all of its orders, which must follow one another.
 void PendingUpdates::compute_all(const BlockRunner& runner) {
   std::ranges::stable_sort(orders_, {}, &Order::miner);
-  run_blocks(runner, orders_.size(), [this](std::size_t first) {
-    const MinerIndex miner = orders_[first].miner;
-    if (first > 0 && orders_[first - 1].miner == miner) return;
-    for (std::size_t i = first; i < orders_.size() && orders_[i].miner == miner; ++i) compute(orders_[i]);
+  // Each order has a block. That of a miner's first order computes all its orders, which must follow one another.
+  run_blocks(runner, orders_.size(), [this](std::size_t block) {
+    const MinerIndex miner = orders_[block].miner;
+    const bool is_first_of_miner = block == 0 || orders_[block - 1].miner != miner;
+    if (!is_first_of_miner) return;
+    for (std::size_t i = block; i < orders_.size() && orders_[i].miner == miner; ++i) compute(orders_[i]);
   });
   orders_.clear();
   snapshot_.reset();

@@ -28,8 +28,10 @@ struct UpdateHandle : std::shared_ptr<OrderedUpdate> {
 class PendingUpdates {
  public:
   /// \param parts must outlive this.
-  explicit PendingUpdates(RunParts& parts) : parts_(parts), own_(parts.workload.miners_of_ranks().own()) {}
+  explicit PendingUpdates(RunParts& parts) : parts_(parts), local_miners_(parts.workload.miners_of_ranks().own()) {}
 
+  /// Orders an update on the present model. It gets its values in compute_all(), or at once if the workload must
+  /// compute in order.
   [[nodiscard]] UpdateHandle order(MinerIndex miner, ShardRange shards);
   /// Leaves the last order to its miner's real thread. Null if the workload does not allow that.
   [[nodiscard]] Conversation::Computation hand_over_last();
@@ -42,15 +44,15 @@ class PendingUpdates {
   struct Order {
     MinerIndex miner = 0;
     ShardRange shards;
-    Round release = 0;  // its number in a private run
-    bool is_with_miner = false;
+    Round release = 0;                    // its number in a private run
+    bool is_with_miner = false;           // The miner's real thread computes it.
     std::weak_ptr<OrderedUpdate> update;  // expires if the assignment times out
   };
   void make_release(const Order& order) const;
   void compute(const Order& order) const;
 
   RunParts& parts_;
-  IndexRange own_;  // each rank computes the updates of its own miners
+  IndexRange local_miners_;  // each rank computes the updates of its own miners
   std::vector<Order> orders_;
   std::shared_ptr<const ModelSnapshot> snapshot_;
 };

@@ -13,7 +13,7 @@
 namespace stakemine::protocol {
 namespace {
 
-// All that the rest of a rating's way needs, so that a checkpoint has it.
+// The request for a rating carries all that its response needs, so that a checkpoint contains that too.
 struct RatingBody {
   std::uint64_t tag = 0;
   VirtualTime latest_arrival = kNever;  // of this message, for a response in time; kNever if that does not matter
@@ -30,39 +30,55 @@ engine::Responses RatingTraffic::ask(RoundStage& stage) {
   engine::Responses responses{.tag = request.tag, .arrivals = arrivals_};
   std::vector<Errand> errands;
   for (std::size_t target = 0; target < arrivals_.size(); ++target) {
-    const std::uint32_t node = miner_of(request.targets[target]);
-    const auto carry = [&](network::Direction direction, VirtualTime departure, const Population::LinkBytes& bytes) {
-      const double takes_s =
-          parts_.population.latency_s[node] + own_link_s(parts_.population, parts_.setup.tcp, node, bytes);
-      return parts_.faults.carry(node, direction, request.tag, departure, duration_from_seconds(takes_s));
-    };
-    const std::uint64_t response_bytes = request.response_bytes[request.response_bytes.size() == 1 ? 0 : target];
-    RatingBody body{.tag = request.tag,
-                    .response_bytes = static_cast<std::uint32_t>(
-                        std::min<std::uint64_t>(response_bytes, std::numeric_limits<std::uint32_t>::max()))};
-    const VirtualTime asked = carry(network::Direction::to_node, round_.request_sent,
-                                    {.to_node = static_cast<double>(request.bytes[target])});
-    if (const auto busy = asked != kNever ? stage.respond(round_, target, asked) : std::nullopt) {
-      body.busy_bits = std::bit_cast<std::uint32_t>(static_cast<float>(seconds(*busy)));
-      const VirtualTime arrival =
-          carry(network::Direction::to_hub, later(asked, *busy), {.from_node = static_cast<double>(response_bytes)});
-      if (arrival < due) {
-        arrivals_[target] = arrival;
-        ++responses.count;
-        if (due != kNever) body.latest_arrival = asked + (due - arrival);
-      }
-    }
+    const engine::Body body = predict_rating(stage, target, due);
+    if (arrivals_[target] != kNever) ++responses.count;
     errands.push_back({.target = request.targets[target],
                        .slot = static_cast<std::uint32_t>(round_.number * arrivals_.size() + target),
                        .tag = request.tag,
                        .bytes = request.bytes[target],
                        .timeout = request.timeout,
                        .is_served_by_node = false,
-                       .body = engine::Body::of(body)});
+                       .body = body});
   }
   parts_.post->send(*this, errands);
   request.travelling = engine::Travelling::none;  // serve() counts the messages, in the round in which they arrive.
   return responses;
+}
+
+engine::Body RatingTraffic::predict_rating(RoundStage& stage, std::size_t target, VirtualTime due) {
+  constexpr std::uint64_t kMaxResponseBytes = std::numeric_limits<std::uint32_t>::max();
+  const Request& request = round_.request;
+  const std::uint32_t node = miner_of(request.targets[target]);
+  const bool have_equal_size = request.response_bytes.size() == 1;
+  const std::uint64_t bytes_back = request.response_bytes[have_equal_size ? 0 : target];
+  RatingBody body{.tag = request.tag,
+                  .response_bytes = static_cast<std::uint32_t>(std::min(bytes_back, kMaxResponseBytes))};
+
+  // Let the request reach the validator, and let the validator work on it.
+  const Population::LinkBytes download{.to_node = static_cast<double>(request.bytes[target])};
+  const VirtualTime asked = predict_arrival(node, network::Direction::to_node, round_.request_sent, download);
+  if (asked == kNever) return engine::Body::of(body);
+  const std::optional<Duration> busy = stage.respond(round_, target, asked);
+  if (!busy) return engine::Body::of(body);
+  const auto busy_s = static_cast<float>(seconds(*busy));
+  body.busy_bits = std::bit_cast<std::uint32_t>(busy_s);
+
+  // Count the rating if its response arrives in time.
+  const Population::LinkBytes upload{.from_node = static_cast<double>(bytes_back)};
+  const VirtualTime arrival = predict_arrival(node, network::Direction::to_hub, later(asked, *busy), upload);
+  if (arrival < due) {
+    arrivals_[target] = arrival;
+    const Duration slack = due - arrival;
+    if (due != kNever) body.latest_arrival = asked + slack;
+  }
+  return engine::Body::of(body);
+}
+
+VirtualTime RatingTraffic::predict_arrival(std::uint32_t node, network::Direction direction, VirtualTime departure,
+                                           const Population::LinkBytes& bytes) const {
+  const double link_s = own_link_s(parts_.population, parts_.setup.tcp, node, bytes);
+  const Duration takes = duration_from_seconds(parts_.population.latency_s[node] + link_s);
+  return parts_.faults.carry(node, direction, round_.request.tag, departure, takes);
 }
 
 std::optional<Duration> RatingTraffic::serve(const Errand& errand, VirtualTime arrival) {
@@ -72,7 +88,8 @@ std::optional<Duration> RatingTraffic::serve(const Errand& errand, VirtualTime a
   round_.record.metrics.add(kMessages, responds ? 2 : 1);
   round_.record.metrics.add(kBytes, errand.bytes + (responds ? body.response_bytes : 0));
   if (arrival > body.latest_arrival) ++parts_.tally.shortfalls().late_ratings;
-  return responds ? std::optional{duration_from_seconds(busy_s)} : std::nullopt;
+  if (!responds) return std::nullopt;
+  return duration_from_seconds(busy_s);
 }
 
 std::uint64_t RatingTraffic::response_bytes(const Errand& errand) const {

@@ -29,6 +29,13 @@ class RatingTraffic final : public Conversation {
   [[nodiscard]] std::uint64_t response_bytes(const Errand& errand) const override;
 
  private:
+  /// Lets one validator answer, and enters the predicted arrival in `arrivals_` if it is before `due`. Returns the body
+  /// of the request to that validator.
+  [[nodiscard]] engine::Body predict_rating(RoundStage& stage, std::size_t target, VirtualTime due);
+  /// Returns when a message arrives if it has the validator's link to itself, or kNever if it is lost.
+  [[nodiscard]] VirtualTime predict_arrival(std::uint32_t node, network::Direction direction, VirtualTime departure,
+                                            const Population::LinkBytes& bytes) const;
+
   RunParts& parts_;
   RoundState& round_;
   std::vector<VirtualTime> arrivals_;  // [validators]

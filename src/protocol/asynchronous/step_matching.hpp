@@ -19,6 +19,7 @@ class StepMatching {
   /// Begins the workload's only round, also after a checkpoint was read. \param first the plan with all miners.
   void begin(const WorkPlan& first) const {
     parts_.workload.begin_round(1, compared(first, parts_.population.refused));
+    // Restore the steps that miners have been given since the first plan.
     for (MinerIndex miner = 0; miner < given_.size(); ++miner)
       if (given_[miner] > 0) parts_.workload.set_steps(miner, given_[miner]);
   }
@@ -28,7 +29,7 @@ class StepMatching {
     if (!parts_.workload.matches_speeds() || !parts_.presence.miners_can_leave()) return;
     std::vector<std::uint8_t> absent = parts_.population.refused;
     absent.resize(parts_.population.size());
-    if (absent_.empty()) absent_ = absent;
+    if (absent_.empty()) absent_ = absent;  // The first plan lacks only the refused miners.
     for (MinerIndex miner = 0; miner < absent.size(); ++miner)
       if (parts_.presence.has_left(miner, now)) absent[miner] = 1;
     if (absent == absent_) return;
@@ -38,24 +39,34 @@ class StepMatching {
   }
 
   [[nodiscard]] bool is_outdated(MinerIndex miner) const { return !given_.empty() && given_[miner] != matched_[miner]; }
-  void update(MinerIndex miner) { parts_.workload.set_steps(miner, given_[miner] = matched_[miner]); }
+  /// Gives the miner its matched number of steps.
+  void update(MinerIndex miner) {
+    given_[miner] = matched_[miner];
+    parts_.workload.set_steps(miner, given_[miner]);
+  }
   void serialize(Archive& archive) { archive(absent_, matched_, given_); }
 
  private:
-  // Clients take turns, so all of them are compared, and not only those of one plan.
+  // Returns a plan with the miners whose speeds are compared. Clients take turns, so it has all of them that are
+  // present, and not only those of one plan.
   [[nodiscard]] WorkPlan compared(const WorkPlan& plan, std::span<const std::uint8_t> absent) const {
     const std::span<const ShardRange> owned = parts_.workload.shards_of_miners();
     const auto clients = parts_.workload.clients();
-    if (owned.empty() || !clients || clients->among(owned.size()) >= owned.size()) return plan;
+    const bool clients_take_turns = !owned.empty() && clients && clients->among(owned.size()) < owned.size();
+    if (!clients_take_turns) return plan;
     WorkPlan all;
-    for (MinerIndex miner = 0; miner < owned.size(); ++miner)
-      if (owned[miner].count > 0 && (absent.empty() || absent[miner] == 0)) all.add(miner, owned[miner], 1);
+    for (MinerIndex miner = 0; miner < owned.size(); ++miner) {
+      if (owned[miner].count == 0) continue;
+      const bool is_present = absent.empty() || absent[miner] == 0;
+      if (is_present) all.add(miner, owned[miner], 1);
+    }
     return all;
   }
 
   RunParts& parts_;
-  std::vector<std::uint8_t> absent_;            // [miners] those that have left, or were never admitted
-  std::vector<std::uint64_t> matched_, given_;  // [miners]; empty until one leaves; 0: the steps of the first plan
+  std::vector<std::uint8_t> absent_;    // [miners] those that have left, or were never admitted
+  std::vector<std::uint64_t> matched_;  // [miners] their steps; empty until one leaves; 0: the steps of the first plan
+  std::vector<std::uint64_t> given_;    // [miners] the steps that they have been given, in the same form
 };
 
 }  // namespace stakemine::protocol

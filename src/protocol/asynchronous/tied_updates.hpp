@@ -12,19 +12,25 @@
 
 namespace stakemine::protocol {
 
-/// Under a bound on staleness, only the first of the updates that arrive together may count.
+/// Returns whether updates that arrive together are put in a random order. That matters under a bound on staleness,
+/// where only the first of them may count.
 [[nodiscard]] inline bool draws_ties(const ProtocolSetup& setup) {
   return setup.protocol.asynchronous && setup.protocol.asynchronous->max_staleness && setup.real_time == nullptr;
 }
 
-/// Moves the last update to a random place among those that arrived with it. Timers of that time stay before them.
+/// Moves the last update to a random position among those that arrived with it. Timers of that time stay before them.
 inline void draw_place_of_last(std::deque<engine::Message>& inbox, std::uint64_t seed) {
   constexpr std::uint64_t kTiesNode = std::uint64_t{1} << 38U;  // No miner's own draws use this key.
   engine::Message& last = inbox.back();
-  const auto first = std::ranges::partition_point(
-      inbox, [&](const engine::Message& one) { return one.time < last.time || one.origin != last.origin; });
-  KeyedRandom random{seed, Purpose::allocation_order, kTiesNode, last.body.as<std::uint64_t>()};
-  std::swap(last, first[static_cast<std::ptrdiff_t>(random.below(static_cast<std::uint64_t>(inbox.end() - first)))]);
+  const auto precedes_ties = [&](const engine::Message& message) {
+    return message.time < last.time || message.origin != last.origin;
+  };
+  const auto first_tied = std::ranges::partition_point(inbox, precedes_ties);
+  const auto tied = static_cast<std::uint64_t>(inbox.end() - first_tied);
+  const auto tag = last.body.as<std::uint64_t>();
+  KeyedRandom random{seed, Purpose::allocation_order, kTiesNode, tag};
+  const auto position = static_cast<std::ptrdiff_t>(random.below(tied));
+  std::swap(last, first_tied[position]);
 }
 
 }  // namespace stakemine::protocol

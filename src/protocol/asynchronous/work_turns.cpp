@@ -23,23 +23,29 @@ WorkTurns::WorkTurns(const RunParts& parts)
       entries_(parts.population.size()) {}
 
 void WorkTurns::begin(const WorkPlan& plan, Round draw) {
-  constexpr double kOneShard = 1 - 1e-9;
   for (const MinerIndex miner : planned_) entries_[miner] = {};
   planned_ = plan.miner;
   for (std::size_t index = 0; index < plan.size(); ++index)
     entries_[plan.miner[index]] = {plan.shards[index], Standing::steady};
   line_.clear();
-  turns_ = given_ = ended_ = 0;
+  turns_ = 0;
+  given_ = 0;
+  ended_ = 0;
   is_outdated_ = false;
-  if (!are_drawn_) return;
+  if (are_drawn_) line_up(draw);
+}
+
+void WorkTurns::line_up(Round draw) {
+  constexpr double kOneShard = 1 - 1e-9;  // It allows for rounding errors.
   const auto changed = parts_.presence.changed_weights();
   const auto weights = changed.empty() ? parts_.assigner.weights() : changed;
-  double weight_of_shard = 0;
+  double total_weight = 0;
   if (!draws_clients_)
-    for (const std::uint64_t weight : weights) weight_of_shard += static_cast<double>(weight);
-  weight_of_shard /= static_cast<double>(parts_.workload.shards());
+    for (const std::uint64_t weight : weights) total_weight += static_cast<double>(weight);
+  const double weight_of_shard = total_weight / static_cast<double>(parts_.workload.shards());
   for (const MinerIndex miner : planned_) {
-    if (!draws_clients_ && static_cast<double>(weights[miner]) >= kOneShard * weight_of_shard) continue;
+    const bool is_steady = !draws_clients_ && static_cast<double>(weights[miner]) >= kOneShard * weight_of_shard;
+    if (is_steady) continue;
     entries_[miner].standing = Standing::waiting;
     line_.push_back(miner);
   }
@@ -51,8 +57,10 @@ void WorkTurns::begin(const WorkPlan& plan, Round draw) {
 bool WorkTurns::ask_for_plan() {
   const auto& config = parts_.setup.protocol.asynchronous;
   const double share = config ? config->reallocate_after.value_or(0) : 0;
-  is_outdated_ = static_cast<double>(ended_) < share * static_cast<double>(planned_.size());
-  return !is_outdated_;
+  const double required_ends = share * static_cast<double>(planned_.size());
+  const bool is_too_early = static_cast<double>(ended_) < required_ends;
+  is_outdated_ = is_too_early;
+  return !is_too_early;
 }
 
 std::vector<MinerIndex> WorkTurns::steady_miners() const {

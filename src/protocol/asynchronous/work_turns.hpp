@@ -19,6 +19,7 @@ class WorkTurns {
   /// \param parts must outlive this.
   explicit WorkTurns(const RunParts& parts);
 
+  /// Replaces the previous plan, and finds the miners that take turns.
   /// \param plan has each miner at most once, ascending. \param draw its number.
   void begin(const WorkPlan& plan, Round draw);
   /// Whether it has given as many assignments as it has miners, so that another one should be drawn.
@@ -58,14 +59,19 @@ class WorkTurns {
     Standing standing = Standing::unplanned;
   };
 
+  /// Puts the planned miners that are not steady into the line, in a random order.
+  void line_up(Round draw);
+
   const RunParts& parts_;
   bool draws_clients_;
   bool are_drawn_;  // whether plans differ by chance, and not only by stakes and absences
   std::vector<MinerIndex> planned_;
   std::vector<Entry> entries_;    // [miners]
   std::vector<MinerIndex> line_;  // the last one is next
-  std::size_t turns_ = 0, in_turn_ = 0;
-  std::size_t given_ = 0, ended_ = 0;  // assignments since the plan was made
+  std::size_t turns_ = 0;         // the number of turns that may run at a time
+  std::size_t in_turn_ = 0;       // the number that are running
+  std::size_t given_ = 0;         // assignments that have begun since the plan was made
+  std::size_t ended_ = 0;         // assignments that have ended since then
   bool is_outdated_ = false;
 };
 
