@@ -11,36 +11,43 @@ std::optional<Request> CensorUpdates::begin(RoundState& round, engine::Context& 
   if (!leadership_.round.has_leader_at(context.now())) return std::nullopt;
   const auto& conduct = parts_.setup.validators->group_of(*leadership_.round.leader).as_leader;
   if (!conduct || conduct->censors.empty()) return std::nullopt;
+
   const Population& miners = parts_.population;
-  std::vector<bool> is_censored;
+  std::vector<bool> is_censored;  // [groups]
   for (const PopulationGroup& group : miners.groups)
     is_censored.push_back(std::ranges::count(conduct->censors, group.name) > 0);
-  std::vector<std::uint64_t> dropped(miners.groups.size());
+
+  // Record the censored updates as late, and keep the others with their arrival times.
+  std::vector<std::uint64_t> dropped_shards(miners.groups.size());
   std::vector<std::size_t> kept;
   for (std::size_t update = 0; update < round.plan.size(); ++update) {
-    if (const std::uint32_t group = miners.group[round.plan.miner[update]]; is_censored[group]) {
-      dropped[group] += round.plan.shards[update].count;
+    const std::uint32_t group = miners.group[round.plan.miner[update]];
+    if (is_censored[group]) {
+      dropped_shards[group] += round.plan.shards[update].count;
       parts_.book.revise(round, update, {.outcome = WorkOutcome::late});
       continue;
     }
-    if (!round.copy_arrivals.empty()) round.copy_arrivals[kept.size()] = round.copy_arrivals[update];
+    const std::size_t new_index = kept.size();
+    if (!round.copy_arrivals.empty()) round.copy_arrivals[new_index] = round.copy_arrivals[update];
     kept.push_back(update);
   }
   if (kept.empty() && round.plan.size() > 0) round.why_no_update = "the leader censored all updates";
   if (!round.copy_arrivals.empty()) round.copy_arrivals.resize(kept.size());
   keep_updates(round.plan, round.updates, kept);
-  for (std::size_t group = 0; group < dropped.size(); ++group)
-    if (dropped[group] > 0) count(miners.groups[group].name, dropped[group]);
+
+  for (std::size_t group = 0; group < dropped_shards.size(); ++group)
+    if (dropped_shards[group] > 0) count_censored(miners.groups[group].name, dropped_shards[group]);
   return std::nullopt;
 }
 
-void CensorUpdates::count(const std::string& group, std::uint64_t shards) {
-  std::vector<CensoredWork>& all = leadership_.totals.censored;
+void CensorUpdates::count_censored(const std::string& group, std::uint64_t shards) {
+  std::vector<CensoredWork>& totals = leadership_.totals.censored;  // sorted by leader, and then by group
   const CensoredWork wanted{.leader = *leadership_.round.leader, .group = group};
   const auto key = [](const CensoredWork& work) { return std::tie(work.leader, work.group); };
-  auto place = std::ranges::lower_bound(all, key(wanted), {}, key);
-  if (place == all.end() || key(*place) != key(wanted)) place = all.insert(place, wanted);
-  place->shards += shards;
+  auto entry = std::ranges::lower_bound(totals, key(wanted), {}, key);
+  const bool is_listed = entry != totals.end() && key(*entry) == key(wanted);
+  if (!is_listed) entry = totals.insert(entry, wanted);
+  entry->shards += shards;
 }
 
 }  // namespace stakemine::protocol

@@ -16,7 +16,8 @@ class CensorUpdates final : public RoundStage {
   std::optional<Request> begin(RoundState& round, engine::Context& context) override;
 
  private:
-  void count(const std::string& group, std::uint64_t shards);
+  /// Adds to the number of the group's shards that the round's leader has censored in this run.
+  void count_censored(const std::string& group, std::uint64_t shards);
 
   RunParts& parts_;
   Leadership& leadership_;

@@ -14,19 +14,28 @@ namespace stakemine::protocol {
 
 std::optional<Request> CloseCollection::begin(RoundState& round, engine::Context& context) {
   const ReplicationConfig& replication = parts_.setup.protocol.replication;
-  const bool is_replicated = replication.copies > 1, takes_first = replication.take == Take::first;
+  const bool is_replicated = replication.copies > 1;
+  const bool takes_first = replication.take == Take::first;
   round.accepted_work.resize(parts_.population.size());
-  const auto select = [&](WorkPlan& plan, UpdateStore& updates) {
-    if (is_replicated)
-      keep_updates(plan, updates,
-                   takes_first ? first_copies(round, plan)
-                               : majority_copies(plan, {round, parts_.population, plan, updates}, replication.copies));
+
+  // Let the attackers replace their updates. They may first try the aggregation rule on a copy of the updates.
+  // `prepare_for_rule` turns that copy into what the rule will get: one result for each range, merged by miner.
+  const auto prepare_for_rule = [&](WorkPlan& plan, UpdateStore& updates) {
+    if (is_replicated && takes_first) {
+      keep_updates(plan, updates, first_copies(round, plan));
+    } else if (is_replicated) {
+      const UpdateComparison comparison{round, parts_.population, plan, updates};
+      keep_updates(plan, updates, majority_copies(plan, comparison, replication.copies));
+    }
     parts_.aggregator.merge_miners(plan, updates);
   };
   parts_.aggregator.weigh_by_reports(round);
-  parts_.aggregator.apply_attacks(round, 0, runner_of(context),
-                                  round.one_update_per_miner ? RoundAggregator::Select{} : select);
-  if (!takes_first) return std::nullopt;  // TakeMajority chooses among the copies.
+  RoundAggregator::Select select;
+  if (!round.one_update_per_miner) select = prepare_for_rule;
+  parts_.aggregator.apply_attacks(round, 0, runner_of(context), select);
+
+  // Accept the first copy of each range. If the majority decides instead, the stage TakeMajority does the rest.
+  if (!takes_first) return std::nullopt;
   if (is_replicated) remove_spare_copies(parts_, round, first_copies(round, round.plan));
   parts_.accept(round.plan);
   if (parts_.setup.exchange.is_gossip()) forge_models(round);
@@ -35,21 +44,28 @@ std::optional<Request> CloseCollection::begin(RoundState& round, engine::Context
 }
 
 std::vector<std::size_t> CloseCollection::first_copies(const RoundState& round, const WorkPlan& plan) const {
+  // A random rank decides between copies that have arrived at the same time.
   const std::uint64_t seed = parts_.tie_seed(RunParts::Tie::copy, round.number);
-  const auto order = [&](std::size_t update) { return std::pair{round.copy_arrivals[update], tie_rank(seed, update)}; };
-  std::vector<std::size_t> first;
-  for_each_group(
-      plan.size(), [&](std::size_t update) { return plan.shards[update].first; },
-      [&](std::span<const std::size_t> copies) { first.push_back(*std::ranges::min_element(copies, {}, order)); });
-  std::ranges::sort(first);
-  return first;
+  const auto arrival_order = [&](std::size_t update) {
+    return std::pair{round.copy_arrivals[update], tie_rank(seed, update)};
+  };
+  const auto first_shard = [&](std::size_t update) { return plan.shards[update].first; };
+
+  std::vector<std::size_t> earliest;
+  for_each_group(plan.size(), first_shard, [&](std::span<const std::size_t> copies) {
+    earliest.push_back(*std::ranges::min_element(copies, {}, arrival_order));
+  });
+  std::ranges::sort(earliest);
+  return earliest;
 }
 
 void CloseCollection::forge_models(const RoundState& round) {
   if (!round.updates.is_stored() || parts_.workload.update_size() == 0) return;
-  for (std::size_t update = 0; update < round.plan.size(); ++update)
-    if (const MinerIndex miner = round.plan.miner[update]; !parts_.population.behavior(miner).is_honest())
-      parts_.workload.forge_own_model(miner, round.updates.row(update));
+  for (std::size_t update = 0; update < round.plan.size(); ++update) {
+    const MinerIndex miner = round.plan.miner[update];
+    if (parts_.population.behavior(miner).is_honest()) continue;
+    parts_.workload.forge_own_model(miner, round.updates.row(update));
+  }
 }
 
 }  // namespace stakemine::protocol

@@ -18,9 +18,9 @@ class CloseCollection final : public RoundStage {
   std::optional<Request> begin(RoundState& round, engine::Context& context) override;
 
  private:
-  /// For each range of shards, the update that arrived first; ascending.
+  /// Returns, for each range of shards, the update that arrived first. The list is ascending.
   [[nodiscard]] std::vector<std::size_t> first_copies(const RoundState& round, const WorkPlan& plan) const;
-  /// In gossip, an attacker brings to its group the model that its forged update gives.
+  /// Applies each attacker's forged update to the attacker's model, which it then shares with its gossip group.
   void forge_models(const RoundState& round);
 
   RunParts& parts_;

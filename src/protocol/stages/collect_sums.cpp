@@ -14,26 +14,31 @@ std::optional<Request> CollectSums::begin(RoundState& round, engine::Context& co
   const VirtualTime now = context.now();
   if (now >= parts_.faults.leader_fails()) return std::nullopt;  // The round is void.
   list_sums(round.plan, now);
-  if (sums_.empty()) return on_responses(round, {}, context);
+  if (sums_.empty()) return on_responses(round, {}, context);  // There is nobody to ask.
   if (parts_.setup.tree != nullptr) return ask_through_tree(round, now);
-  return Request{.conversation = &requests_.emplace(parts_, round, sums_)};
+  requests_.emplace(parts_, round, sums_);
+  return Request{.conversation = &*requests_};
 }
 
-// The coordinator knows who has left, but not who has crashed. A miner that has restarted may have nothing to send.
 void CollectSums::list_sums(const WorkPlan& plan, VirtualTime now) {
+  // Ask every miner that has not left. The coordinator knows who has left, but not who has crashed.
   sums_.clear();
   for (const MinerIndex miner : distinct_miners(plan))
     if (!parts_.presence.has_left(miner, now)) sums_.push_back({.miner = miner});
+
+  // Add each result that its miner still holds to that miner's sum. A miner that has restarted may have none.
   const std::set<HeldResults::Key> destroyed = parts_.exchange.held()->destroyed_by(now);
   const std::uint64_t bytes = parts_.setup.exchange.is_direct() ? 0 : parts_.workload.update_message_bytes();
-  carried_.assign(plan.size(), nullptr);
+  sum_of_update_.assign(plan.size(), nullptr);
   for (std::size_t update = 0; update < plan.size(); ++update) {
     const MinerIndex miner = plan.miner[update];
     const auto sum = std::ranges::lower_bound(sums_, miner, {}, &MinerSum::miner);
-    if (sum == sums_.end() || sum->miner != miner || destroyed.contains({miner, plan.shards[update].first})) continue;
+    const bool is_asked = sum != sums_.end() && sum->miner == miner;
+    if (!is_asked) continue;
+    if (destroyed.contains({miner, plan.shards[update].first})) continue;
     sum->shards += plan.shards[update].count;
     sum->bytes = bytes;
-    carried_[update] = &*sum;
+    sum_of_update_[update] = &*sum;
   }
 }
 
@@ -59,7 +64,8 @@ Request CollectSums::ask_through_tree(RoundState& round, VirtualTime now) {
 
 std::optional<Request> CollectSums::on_responses(RoundState& round, const engine::Responses& responses,
                                                  engine::Context& context) {
-  for (std::size_t target = 0; target < responses.arrivals.size(); ++target) {  // Only a tree's request has targets.
+  // Decide the outcome of each sum that was asked for through a tree. Only a tree's request has arrivals.
+  for (std::size_t target = 0; target < responses.arrivals.size(); ++target) {
     sums_[target].wait.arrived = responses.arrivals[target];
     sums_[target].conclude(parts_, round, context.now());
   }
@@ -69,30 +75,46 @@ std::optional<Request> CollectSums::on_responses(RoundState& round, const engine
 }
 
 void CollectSums::remove_results_without_sum(RoundState& round, VirtualTime now) {
+  for (const MinerSum& sum : sums_) {
+    const bool is_late_or_lost = sum.record.outcome == WorkOutcome::late || sum.record.outcome == WorkOutcome::lost;
+    if (is_late_or_lost) ++parts_.tally.shortfalls().late_sums;
+  }
+
+  // An update that is in no sum counts as if its miner had been down.
   static constexpr AssignmentRecord kDestroyed{.outcome = WorkOutcome::down, .is_missed = true};
-  for (const MinerSum& sum : sums_)
-    if (sum.record.outcome == WorkOutcome::late || sum.record.outcome == WorkOutcome::lost)
-      ++parts_.tally.shortfalls().late_sums;
   std::vector<std::size_t> kept;
   for (std::size_t update = 0; update < round.plan.size(); ++update) {
-    const AssignmentRecord& sum = carried_[update] != nullptr ? carried_[update]->record : kDestroyed;
-    if (sum.outcome == WorkOutcome::counted) {
-      kept.push_back(update);
-      if (parts_.clocks) parts_.clocks->set(sum.miner, now);  // It is ready for the ring.
+    const MinerSum* const sum = sum_of_update_[update];
+    const AssignmentRecord& record = sum != nullptr ? sum->record : kDestroyed;
+    if (record.outcome != WorkOutcome::counted) {
+      record_lost_result(round, update, record, now);
       continue;
     }
-    if (carried_[update] == nullptr)
-      parts_.setup.availability->note_strikes(round.plan.miner[update], network::WhenDown::crash, {round.began, now});
-    parts_.book.revise(round, update, {.outcome = sum.outcome, .is_missed = sum.is_missed});
-    if (sum.outcome != WorkOutcome::late) parts_.tally.count_destroyed(round, update, parts_.exchange.held());
-    ModelHolders* const holders = parts_.exchange.holders();
-    if (holders != nullptr && !parts_.exchange.held()->has_model(round.plan.miner[update], now))
-      holders->forget(round.plan.miner[update]);
-    if (sum.outcome == WorkOutcome::down) parts_.tally.shortfalls().destroyed_held += round.plan.shards[update].count;
-    round.record.metrics.add(kLostShards, round.plan.shards[update].count);
+    kept.push_back(update);
+    if (parts_.clocks) parts_.clocks->set(record.miner, now);  // The miner is ready for the ring.
   }
   if (kept.empty() && round.plan.size() > 0) round.why_no_update = "no sum arrived";
   keep_updates(round.plan, round.updates, kept);
+}
+
+void CollectSums::record_lost_result(RoundState& round, std::size_t update, const AssignmentRecord& sum,
+                                     VirtualTime now) {
+  const MinerIndex miner = round.plan.miner[update];
+  const std::uint64_t shards = round.plan.shards[update].count;
+
+  // If the miner has lost the result before it was asked, note that its crashes in this round have had an effect.
+  const bool is_in_no_sum = sum_of_update_[update] == nullptr;
+  if (is_in_no_sum) parts_.setup.availability->note_strikes(miner, network::WhenDown::crash, {round.began, now});
+
+  parts_.book.revise(round, update, {.outcome = sum.outcome, .is_missed = sum.is_missed});
+  if (sum.outcome != WorkOutcome::late) parts_.tally.count_destroyed(round, update, parts_.exchange.held());
+
+  // A miner that has failed has lost its copy of the model too.
+  ModelHolders* const holders = parts_.exchange.holders();
+  if (holders != nullptr && !parts_.exchange.held()->has_model(miner, now)) holders->forget(miner);
+
+  if (sum.outcome == WorkOutcome::down) parts_.tally.shortfalls().destroyed_held += shards;
+  round.record.metrics.add(kLostShards, shards);
 }
 
 }  // namespace stakemine::protocol

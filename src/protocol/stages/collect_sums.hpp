@@ -38,18 +38,23 @@ class CollectSums final : public RoundStage {
   }
 
  private:
+  /// Lists the miners to ask in `sums_`, and notes in `sum_of_update_` which sum contains each update.
   void list_sums(const WorkPlan& plan, VirtualTime now);
   /// A tree carries only batches, so it gets one request for all miners, which is never repeated.
   [[nodiscard]] Request ask_through_tree(RoundState& round, VirtualTime now);
+  /// Keeps in the plan only the updates whose sum has arrived, and records the others as lost.
   void remove_results_without_sum(RoundState& round, VirtualTime now);
+  /// Records the loss of one update. \param sum tells why its sum has not arrived.
+  void record_lost_result(RoundState& round, std::size_t update, const AssignmentRecord& sum, VirtualTime now);
 
   RunParts& parts_;
   // These members describe the current round.
-  std::vector<MinerSum> sums_;            // in the order of their miners
-  std::vector<const MinerSum*> carried_;  // [updates] the sum that contains each; null if its miner has lost it
+  std::vector<MinerSum> sums_;                  // in the order of their miners
+  std::vector<const MinerSum*> sum_of_update_;  // [updates] the sum that contains each; null if its miner has lost it
   std::optional<SumRequests> requests_;
   std::vector<engine::ActorId> targets_;  // These three are the arrays of a tree's request.
-  std::vector<std::uint64_t> bytes_, response_bytes_;
+  std::vector<std::uint64_t> bytes_;
+  std::vector<std::uint64_t> response_bytes_;
 };
 
 }  // namespace stakemine::protocol

@@ -14,38 +14,53 @@ namespace stakemine::protocol {
 
 std::vector<MinerIndex> DispatchChunks::draw_order(std::span<const ShardRange> allocated, Round round,
                                                    VirtualTime now) const {
+  // Shuffle the miners by sorting them by a random rank.
   const std::span<const std::uint64_t> weights = parts_.presence.weights();
   const std::uint64_t seed = parts_.tie_seed(RunParts::Tie::turn, round);
-  std::vector<KeyedIndex> drawn;
-  for (MinerIndex miner = 0; miner < weights.size(); ++miner)
-    if (weights[miner] > 0 || allocated[miner].count > 0 || parts_.presence.may_join(miner, now))
-      drawn.push_back({tie_rank(seed, miner), miner});
-  radix_sort(drawn);
+  std::vector<KeyedIndex> ranked;
+  for (MinerIndex miner = 0; miner < weights.size(); ++miner) {
+    const bool may_work = weights[miner] > 0 || allocated[miner].count > 0;
+    if (may_work || parts_.presence.may_join(miner, now)) ranked.push_back({tie_rank(seed, miner), miner});
+  }
+  radix_sort(ranked);
+
   std::vector<MinerIndex> miners;
-  miners.reserve(drawn.size());
-  for (const KeyedIndex& next : drawn) miners.push_back(next.index);
-  if (queue_of(parts_.setup.protocol).serves_largest_first)
-    std::ranges::stable_sort(miners, std::greater{}, [this](MinerIndex one) { return parts_.scheduler->weight(one); });
+  miners.reserve(ranked.size());
+  for (const KeyedIndex& entry : ranked) miners.push_back(entry.index);
+  if (queue_of(parts_.setup.protocol).serves_largest_first) {
+    const auto weight_of_miner = [this](MinerIndex miner) { return parts_.scheduler->weight(miner); };
+    std::ranges::stable_sort(miners, std::greater{}, weight_of_miner);
+  }
   return miners;
 }
 
 std::optional<Request> DispatchChunks::begin(RoundState& round, engine::Context& context) {
   const ProtocolConfig& protocol = parts_.setup.protocol;
-  std::vector<ShardRange> allocated(parts_.population.size()), own;
+  std::vector<ShardRange> allocated(parts_.population.size());  // [miners]
   for (std::size_t i = 0; i < round.plan.size(); ++i) allocated[round.plan.miner[i]] = round.plan.shards[i];
   const std::uint64_t shards = round.plan.shard_count();
-  parts_.dispatcher = &dispatcher_.emplace(parts_, round, totals_, draw_order(allocated, round.number, context.now()));
-  for (const MinerIndex miner : dispatcher_->workers().miners()) own.push_back(allocated[miner]);
+
+  dispatcher_.emplace(parts_, round, totals_, draw_order(allocated, round.number, context.now()));
+  parts_.dispatcher = &*dispatcher_;
+
+  // Move the allocated shards from the plan into the queues. The Dispatcher fills the plan again with the chunks.
+  std::vector<ShardRange> in_drawn_order;
+  for (const MinerIndex miner : dispatcher_->workers().miners()) in_drawn_order.push_back(allocated[miner]);
+  const std::size_t miners = in_drawn_order.size();
   round.plan.clear();
   Scheduler* const sizes = parts_.chunk_sizes();
-  queues_.emplace(protocol, own, sizes != nullptr ? WorkQueue::Source::piece : WorkQueue::Source::backup,
-                  dispatcher_->workers());
-  const Request request =
-      dispatcher_->hand_out(*queues_, most_chunks(protocol, shards, own.size()), context.now(), sizes);
-  if (shards == 0)
-    return Request{.timeout = parts_.presence.nobody_can_work() ? protocol.deadline() : std::nullopt,
-                   .waits_for = WaitKind::queue};
-  if (own.size() < protocol.replication.copies) ++parts_.tally.shortfalls().missing_copies;
+  const WorkQueue::Source kind_of_backups = sizes != nullptr ? WorkQueue::Source::piece : WorkQueue::Source::backup;
+  queues_.emplace(protocol, in_drawn_order, kind_of_backups, dispatcher_->workers());
+  const std::uint64_t max_chunks = most_chunks(protocol, shards, miners);
+  const Request request = dispatcher_->hand_out(*queues_, max_chunks, context.now(), sizes);
+
+  // A round without shards sends nothing. It waits for the deadline only if no miner can work.
+  if (shards == 0) {
+    Request wait{.waits_for = WaitKind::queue};
+    if (parts_.presence.nobody_can_work()) wait.timeout = protocol.deadline();
+    return wait;
+  }
+  if (miners < protocol.replication.copies) ++parts_.tally.shortfalls().missing_copies;
   return request;
 }
 
@@ -54,7 +69,7 @@ std::optional<Request> DispatchChunks::on_responses(RoundState& round, const eng
   queues_.reset();
   dispatcher_->collect(context);
   round.one_update_per_miner = false;
-  // These estimates assume that each miner computes its share.
+  // With work stealing, set two estimates to 0. They assume that each miner computes the shards allocated to it.
   if (parts_.setup.protocol.dispatch->steal)
     for (const char* const estimate : {"mismatch_s", "rounding_s"}) round.record.metrics.set(MetricId{estimate}, 0);
   return std::nullopt;

@@ -20,6 +20,31 @@ ElectLeader::ElectLeader(RunParts& parts)
 
 std::optional<Request> ElectLeader::begin(RoundState& round, engine::Context& context) {
   leadership_.round = {};
+  save_committed_state(round);
+  parts_.faults.let_leader_fail_at(kNever);
+  stakes_ = parts_.voting_stakes(round);
+  untried_ = stakes_;
+
+  // If no validator has stake, none can lead. Wait for a single timeout, after which the round ends without work.
+  if (std::ranges::max(stakes_) == 0) {
+    attempts_left_ = 1;
+    candidate_ = leadership_.term_leader;
+    return Request{.timeout = leadership_.timeout, .waits_for = WaitKind::votes};
+  }
+
+  const bool needs_new_term = rounds_left_ == 0 || stakes_[leadership_.term_leader] == 0;
+  if (needs_new_term) {
+    leadership_.term_leader = rotation_.next(stakes_);
+    rounds_left_ = leadership_.options.term;
+  }
+  --rounds_left_;
+  retries_ = rotation_;  // Retries advance a copy, so that they do not change later turns.
+  candidate_ = leadership_.term_leader;
+  attempts_left_ = parts_.setup.consensus->vote_options()->attempts;
+  return try_candidate(round, context.now());
+}
+
+void ElectLeader::save_committed_state(const RoundState& round) {
   Archive reputations;
   if (parts_.reputations) reputations(*parts_.reputations);
   leadership_.committed = {.rule_memory = parts_.aggregator.memory(),
@@ -28,23 +53,6 @@ std::optional<Request> ElectLeader::begin(RoundState& round, engine::Context& co
                            .surviving_s = parts_.book.surviving_s(),
                            .reputations = std::move(reputations).bytes(),
                            .checks_passed = round.checks_passed};
-  parts_.faults.let_leader_fail_at(kNever);
-  stakes_ = parts_.voting_stakes(round);
-  untried_ = stakes_;
-  if (std::ranges::max(stakes_) == 0) {
-    attempts_left_ = 1;
-    candidate_ = leadership_.term_leader;
-    return Request{.timeout = leadership_.timeout, .waits_for = WaitKind::votes};
-  }
-  if (rounds_left_ == 0 || stakes_[leadership_.term_leader] == 0) {
-    leadership_.term_leader = rotation_.next(stakes_);
-    rounds_left_ = leadership_.options.term;
-  }
-  --rounds_left_;
-  retries_ = rotation_;
-  candidate_ = leadership_.term_leader;
-  attempts_left_ = parts_.setup.consensus->vote_options()->attempts;
-  return try_candidate(round, context.now());
 }
 
 std::optional<Request> ElectLeader::try_candidate(RoundState& round, VirtualTime now) {
@@ -53,26 +61,33 @@ std::optional<Request> ElectLeader::try_candidate(RoundState& round, VirtualTime
       parts_.setup.validators->group_of(candidate_).rater->voting() == consensus::VotingBehavior::silent;
   if (is_silent || !transfer_.is_up(candidate_, now))
     return Request{.timeout = leadership_.timeout, .waits_for = WaitKind::timeout};
+
+  // A candidate that has missed a commit must first download the current model.
   if (leadership_.is_behind[candidate_] != 0)
     return transfer_.begin({{.validator = candidate_, .bytes = transfer_.state_bytes()}}, now);
+
   take_office(round, now);
   return std::nullopt;
 }
 
+// Is called when the candidate's download of the model has ended, or when a timeout has passed.
 std::optional<Request> ElectLeader::on_responses(RoundState& round, const engine::Responses& responses,
                                                  engine::Context& context) {
-  if (!round.request.targets.empty()) {
-    const ValidatorTransfer::Delivery state = transfer_.end(responses, context.now()).front();
-    if (state.is_done) {
+  const bool was_download = !round.request.targets.empty();
+  if (was_download) {
+    const ValidatorTransfer::Delivery download = transfer_.end(responses, context.now()).front();
+    if (download.is_done) {
       leadership_.is_behind[candidate_] = 0;
       return try_candidate(round, context.now());
     }
-    if (!state.is_lost)
-      return Request{.timeout = leadership_.timeout,
-                     .waits_for = WaitKind::timeout};  // A lost message has cost the timeout already.
+    // The download has failed, so wait for the timeout. A lost message has cost that timeout already.
+    if (!download.is_lost) return Request{.timeout = leadership_.timeout, .waits_for = WaitKind::timeout};
   }
+
+  // The candidate has timed out. Try another one, or end the round if no attempt is left.
   ++leadership_.totals.timeouts;
-  if (--attempts_left_ == 0) {
+  --attempts_left_;
+  if (attempts_left_ == 0) {
     if (rounds_left_ > 0) leadership_.term_leader = next_other(round.number);
     leave_without_work(round);
     return std::nullopt;
@@ -81,47 +96,58 @@ std::optional<Request> ElectLeader::on_responses(RoundState& round, const engine
   return try_candidate(round, context.now());
 }
 
-// The next turns are the same in all rounds of a term, so two faulty successors would hand it back and forth.
 std::uint32_t ElectLeader::next_other(Round round) {
-  if (std::ranges::max(untried_) == 0) untried_ = stakes_;
+  const bool has_tried_all = std::ranges::max(untried_) == 0;
+  if (has_tried_all) untried_ = stakes_;
   untried_[candidate_] = 0;
-  if (std::ranges::max(untried_) == 0) return candidate_;
+  const bool has_other = std::ranges::max(untried_) > 0;
+  if (!has_other) return candidate_;
+
+  // Follow the rotation in the first round of a term, and draw by stake in the later rounds. The rotation's next turns
+  // are the same in all rounds of a term, so two faulty successors would pass the leadership back and forth.
   if (begins_term()) return retries_.next(untried_);
   std::vector<std::uint32_t> validators(untried_.size());
   std::iota(validators.begin(), validators.end(), 0U);
   KeyedRandom random{parts_.tie_seed(RunParts::Tie::turn, round), Purpose::ties, attempts_left_, round};
-  return StakeLottery{validators, untried_}.draw({}, random).value_or(candidate_);
+  const StakeLottery lottery{validators, untried_};
+  return lottery.draw({}, random).value_or(candidate_);
 }
 
 void ElectLeader::take_office(RoundState& round, VirtualTime now) {
   static const MetricId kLeaderColumn{"leader"};
   LedRound& led = leadership_.round;
-  led.leader = leadership_.term_leader = candidate_;
+  led.leader = candidate_;
+  leadership_.term_leader = candidate_;
   led.successor = rounds_left_ > 0 ? next_other(round.number) : candidate_;
+
   const std::uint32_t node = parts_.population.size() + candidate_;
   led.fails = parts_.faults.fails_at(node, now);
   if (network::MessageFaults* const messages = parts_.setup.messages) {
     messages->follow_leader(node, parts_.setup.availability);
-    // Nobody can tell a long pause or partition from a crash.
-    led.fails = std::min(led.fails, messages->leader_outage(now, leadership_.timeout).from);
+    // Count a long pause or partition as a failure too, because nobody can tell it from a crash.
+    const network::Outage long_outage = messages->leader_outage(now, leadership_.timeout);
+    led.fails = std::min(led.fails, long_outage.from);
   }
+
   if (leadership_.options.link == consensus::LeaderLink::own) use_own_link(node);
   led.extra = now - round.began;
-  if (parts_.setup.validators->group_of(candidate_).as_leader) led.last_aggregate = round.aggregate.result;
+  const bool may_forge = parts_.setup.validators->group_of(candidate_).as_leader.has_value();
+  if (may_forge) led.last_aggregate = round.aggregate.result;
   parts_.faults.let_leader_fail_at(led.fails);
   round.record.metrics.set(kLeaderColumn, candidate_);
 }
 
 void ElectLeader::use_own_link(std::uint32_t node) const {
   if (!parts_.setup.replace_hub) return;
-  const Population& links = parts_.population;
+  const Population& population = parts_.population;
   network::HubConfig hub;
-  hub.bandwidth_bps = links.bandwidth_bps[node];
-  if (!links.upload_bps.empty()) hub.upload_bps = links.upload_bps[node];
+  hub.bandwidth_bps = population.bandwidth_bps[node];
+  if (!population.upload_bps.empty()) hub.upload_bps = population.upload_bps[node];
   parts_.setup.replace_hub(hub);
 }
 
-// The leader's stages are left out, so the later ones must not find the work of the round before.
+// Clears the plan, the updates and the aggregate of a round that has found no leader. The leader's stages are skipped,
+// so the later stages would otherwise find the work of the previous round.
 void ElectLeader::leave_without_work(RoundState& round) const {
   parts_.assigner.skip_quotas(round.number);
   round.plan.clear();

@@ -33,11 +33,18 @@ class ElectLeader final : public RoundStage {
   void report(const RoundState& round, RunOutcome& outcome) const override;
 
  private:
+  /// Saves the state that a void round restores.
+  void save_committed_state(const RoundState& round);
+  /// Makes the candidate the leader, and returns nothing. If the candidate cannot lead yet, it returns the request to
+  /// wait for: a timeout, or the download of the model.
   std::optional<Request> try_candidate(RoundState& round, VirtualTime now);
+  /// Makes the candidate the round's leader, and determines its successor and the time at which it fails.
   void take_office(RoundState& round, VirtualTime now);
+  /// Whether this round is the first of a term.
   [[nodiscard]] bool begins_term() const { return rounds_left_ + 1 == leadership_.options.term; }
   /// Chooses another validator than the candidate, if there is one. Those that this round has not tried come first.
   [[nodiscard]] std::uint32_t next_other(Round round);
+  /// Gives the network's hub the bandwidths of this node.
   void use_own_link(std::uint32_t node) const;
   void leave_without_work(RoundState& round) const;
 

@@ -18,12 +18,13 @@ bool somebody_evaluates_by(const ValidatorPopulation& validators, EvaluationMeth
   });
 }
 
+// Whether some validator rates only each miner's latest update, although an epoch has several rounds.
 bool leaves_out_earlier_work(const ProtocolSetup& setup) {
   const consensus::RatingOptions options = *setup.consensus->ratings();
-  return options.rounds_per_epoch > 1 && options.rated_work == consensus::RatedWork::latest &&
-         std::ranges::any_of(setup.validators->groups, [](const ValidatorGroup& group) {
-           return group.count > 0 && group.rater->evaluates() && !group.rater->keeps_skills();
-         });
+  if (options.rounds_per_epoch <= 1 || options.rated_work != consensus::RatedWork::latest) return false;
+  return std::ranges::any_of(setup.validators->groups, [](const ValidatorGroup& group) {
+    return group.count > 0 && group.rater->evaluates() && !group.rater->keeps_skills();
+  });
 }
 
 }  // namespace
@@ -36,8 +37,9 @@ double EpochUpdate::epoch_factor(EvaluationMethod method) const {
 UpdateEvaluator::UpdateEvaluator(const RunParts& parts, std::uint32_t validator, Round round)
     : method_(parts.setup.validators->group_of(validator).evaluation) {
   if (method_ != EvaluationMethod::loss_improvement) return;
-  rows_ = parts.workload.held_out(parts.setup.validators->group_of(validator).rows,
-                                  KeyedRandom{parts.setup.seed, Purpose::held_out, validator, round});
+  const std::uint64_t row_count = parts.setup.validators->group_of(validator).rows;
+  const KeyedRandom random{parts.setup.seed, Purpose::held_out, validator, round};
+  rows_ = parts.workload.held_out(row_count, random);
   loss_before_ = rows_->loss_after({});
 }
 
@@ -57,9 +59,11 @@ double UpdateEvaluator::quality(const EpochUpdate& update) {
 }
 
 double UpdateEvaluator::gain(const EpochUpdate& update) {
-  const double found = quality(update);
-  if (method_ == EvaluationMethod::recomputation && found == 0) return std::numeric_limits<double>::quiet_NaN();
-  return loss_before_ == 0 ? found : found / std::abs(loss_before_);
+  const double measured = quality(update);
+  const bool is_found_wrong = method_ == EvaluationMethod::recomputation && measured == 0;
+  if (is_found_wrong) return std::numeric_limits<double>::quiet_NaN();
+  if (loss_before_ == 0) return measured;  // Only loss_improvement has a loss to divide by.
+  return measured / std::abs(loss_before_);
 }
 
 EpochUpdates::EpochUpdates(const RunParts& parts)
@@ -67,7 +71,7 @@ EpochUpdates::EpochUpdates(const RunParts& parts)
       needs_samples_(somebody_evaluates_by(*parts.setup.validators, EvaluationMethod::recomputation)),
       needs_similarity_(somebody_evaluates_by(*parts.setup.validators, EvaluationMethod::similarity)),
       needs_values_(somebody_evaluates_by(*parts.setup.validators, EvaluationMethod::loss_improvement)),
-      places_(parts.population.size()),
+      index_of_miner_(parts.population.size()),
       gains_(leaves_out_earlier_work(parts.setup) ? parts.population.size() : 0) {}
 
 double EpochUpdates::samples_of(const WorkPlan& plan, std::size_t update) const {
@@ -81,60 +85,84 @@ EpochUpdate EpochUpdates::describe(const RoundState& round, std::size_t update) 
       parts_.population.behavior(described.miner).is_honest() || round.is_paused_attacker(described.miner);
   if (needs_samples_) described.samples = samples_of(round.rated_plan(), update);
   if (is_correct) described.correct_samples = described.samples;
+
+  // The other two methods read the update's numbers, which must be finite.
   if (!needs_similarity_ && !needs_values_) return described;
   const std::span<const double> row = round.rated_updates().row(update);
-  if (!std::ranges::all_of(row, [](double number) { return std::isfinite(number); })) return described;
-  if (needs_similarity_ && !round.aggregate.result.empty())
-    described.similarity = incentive::gradient_similarity({row.data(), 1, row.size()}, round.aggregate.result)[0];
+  const bool is_finite = std::ranges::all_of(row, [](double number) { return std::isfinite(number); });
+  if (!is_finite) return described;
+  if (needs_similarity_ && !round.aggregate.result.empty()) {
+    const ConstMatrix single_row{.data = row.data(), .rows = 1, .columns = row.size()};
+    described.similarity = incentive::gradient_similarity(single_row, round.aggregate.result).front();
+  }
   if (needs_values_) described.values.assign(row.begin(), row.end());
   return described;
 }
 
 EpochUpdate* EpochUpdates::latest_of(MinerIndex miner) {
-  const std::uint32_t place = places_[miner];
-  return place < latest_.size() && latest_[place].miner == miner ? &latest_[place] : nullptr;
+  const std::uint32_t index = index_of_miner_[miner];
+  const bool is_valid_index = index < latest_.size() && latest_[index].miner == miner;
+  return is_valid_index ? &latest_[index] : nullptr;
+}
+
+void EpochUpdates::forget(MinerIndex miner) {
+  EpochUpdate* const forgotten = latest_of(miner);
+  if (forgotten == nullptr) return;
+  // Move the last update into the gap.
+  index_of_miner_[latest_.back().miner] = index_of_miner_[miner];
+  std::swap(*forgotten, latest_.back());
+  latest_.pop_back();
+}
+
+void EpochUpdates::sort_by_miner() {
+  if (std::ranges::is_sorted(latest_, {}, &EpochUpdate::miner)) return;
+  std::ranges::sort(latest_, {}, &EpochUpdate::miner);
+  for (std::uint32_t index = 0; index < latest_.size(); ++index) index_of_miner_[latest_[index].miner] = index;
 }
 
 void EpochUpdates::add(const RoundState& round) {
-  for (const MinerIndex miner : round.new_identities) {
-    EpochUpdate* const replaced = latest_of(miner);
-    if (replaced == nullptr) continue;
-    places_[latest_.back().miner] = places_[miner];
-    std::swap(*replaced, latest_.back());
-    latest_.pop_back();
-  }
+  for (const MinerIndex miner : round.new_identities) forget(miner);
+
   latest_.reserve(round.rated_plan().size());
   for (std::size_t update = 0; update < round.rated_plan().size(); ++update) {
     EpochUpdate added = describe(round, update);
-    if (EpochUpdate* const before = latest_of(added.miner)) {
-      added.earlier_samples = before->earlier_samples + before->samples;
-      added.earlier_updates = before->earlier_updates + 1;
-      *before = std::move(added);
+    if (EpochUpdate* const previous = latest_of(added.miner)) {
+      // Replace the miner's previous update, but keep count of its earlier work.
+      added.earlier_samples = previous->earlier_samples + previous->samples;
+      added.earlier_updates = previous->earlier_updates + 1;
+      *previous = std::move(added);
     } else {
-      places_[added.miner] = static_cast<std::uint32_t>(latest_.size());
+      index_of_miner_[added.miner] = static_cast<std::uint32_t>(latest_.size());
       latest_.push_back(std::move(added));
     }
   }
-  if (round.number % parts_.setup.consensus->ratings()->rounds_per_epoch != 0) return;
-  if (std::ranges::is_sorted(latest_, {}, &EpochUpdate::miner)) return;
-  std::ranges::sort(latest_, {}, &EpochUpdate::miner);
-  for (std::uint32_t place = 0; place < latest_.size(); ++place) places_[latest_[place].miner] = place;
+
+  const bool ends_epoch = round.number % parts_.setup.consensus->ratings()->rounds_per_epoch == 0;
+  if (ends_epoch) sort_by_miner();
 }
 
-// Without recomputation, all updates count as equally good here.
 void EpochUpdates::end_epoch() {
   const std::vector<EpochUpdate> updates = std::exchange(latest_, {});
   if (gains_.empty()) return;
+
+  // Add up the ratings in two ways: for the latest updates alone, and for all work of the epoch. Recomputation rates an
+  // update by its correct samples. Without recomputation, all updates count as equally good here.
   const auto method = needs_samples_ ? EvaluationMethod::recomputation : EvaluationMethod::similarity;
   const auto rating = [this](const EpochUpdate& update) { return needs_samples_ ? update.correct_samples : 1.0; };
-  RunningSum of_latest, of_epoch;
+  RunningSum total_of_latest;
+  RunningSum total_of_epoch;
   for (const EpochUpdate& update : updates) {
-    of_latest.add(rating(update));
-    of_epoch.add(rating(update) * update.epoch_factor(method));
+    total_of_latest.add(rating(update));
+    total_of_epoch.add(rating(update) * update.epoch_factor(method));
   }
-  if (of_latest.value() == 0) return;
-  for (const EpochUpdate& update : updates)
-    gains_[update.miner] += rating(update) * (1 / of_latest.value() - update.epoch_factor(method) / of_epoch.value());
+  if (total_of_latest.value() == 0) return;
+
+  // A miner's gain is its share of the first total, minus its share of the second.
+  for (const EpochUpdate& update : updates) {
+    const double latest_share_per_rating = 1 / total_of_latest.value();
+    const double epoch_share_per_rating = update.epoch_factor(method) / total_of_epoch.value();
+    gains_[update.miner] += rating(update) * (latest_share_per_rating - epoch_share_per_rating);
+  }
 }
 
 double EpochUpdates::moved_ratings() const {

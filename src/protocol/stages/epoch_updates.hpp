@@ -15,12 +15,12 @@ namespace stakemine::protocol {
 
 struct EpochUpdate {
   MinerIndex miner = 0;
-  double correct_samples = 0;  ///< the number of its samples if it was computed correctly, else 0
-  double similarity = 0;       ///< its cosine with the aggregate of its own round
-  std::vector<double> values;  ///< empty unless a validator tries it on the model
-  /// Of this update, and of the miner's earlier ones in the epoch; 0 unless a validator recomputes updates.
-  double samples = 0, earlier_samples = 0;
-  std::uint64_t earlier_updates = 0;
+  double correct_samples = 0;         ///< the number of its samples if it was computed correctly, else 0
+  double similarity = 0;              ///< its cosine with the aggregate of its own round
+  std::vector<double> values;         ///< empty unless a validator tries it on the model
+  double samples = 0;                 ///< of this update; 0 unless a validator recomputes updates
+  double earlier_samples = 0;         ///< of the miner's earlier updates in the epoch; 0 in the same case
+  std::uint64_t earlier_updates = 0;  ///< the number of those updates
 
   /// How many updates like this one the miner's work in the epoch is worth. Only recomputation measures their sizes.
   [[nodiscard]] double epoch_factor(EvaluationMethod method) const;
@@ -37,9 +37,10 @@ class UpdateEvaluator {
   /// Uses loss_improvement on these rows.
   explicit UpdateEvaluator(std::unique_ptr<HeldOutRows> rows);
 
-  /// As EvaluationMethod defines it, with its sign.
+  /// Returns the update's quality as EvaluationMethod defines it. It may be negative.
   [[nodiscard]] double quality(const EpochUpdate& update);
-  /// The same, but a decrease of the loss as a share of the loss. NaN if recomputation finds the update wrong.
+  /// Returns quality(), but gives a decrease of the loss as a share of the loss. Returns NaN if recomputation finds the
+  /// update wrong.
   [[nodiscard]] double gain(const EpochUpdate& update);
 
  private:
@@ -57,23 +58,30 @@ class EpochUpdates {
   void add(const RoundState& round);
   /// One for each miner that has delivered an update in this epoch. After its last round, they ascend by miner.
   [[nodiscard]] std::span<const EpochUpdate> latest() const { return latest_; }
+  /// Forgets the epoch's updates, and adds the epoch to moved_ratings().
   void end_epoch();
   /// The share of an epoch's ratings that other miners would have got with RatedWork::epoch, summed over the epochs. A
   /// miner's gains and losses offset each other.
   [[nodiscard]] double moved_ratings() const;
-  void serialize(Archive& archive) { archive(latest_, gains_, places_); }
+  void serialize(Archive& archive) { archive(latest_, gains_, index_of_miner_); }
 
  private:
+  /// Returns what the validators need to know about this update of the round's rated plan.
   [[nodiscard]] EpochUpdate describe(const RoundState& round, std::size_t update) const;
   [[nodiscard]] double samples_of(const WorkPlan& plan, std::size_t update) const;
   /// Null if the miner has no update in this epoch.
   [[nodiscard]] EpochUpdate* latest_of(MinerIndex miner);
+  /// Removes the miner's update, if it has one.
+  void forget(MinerIndex miner);
+  void sort_by_miner();
 
   const RunParts& parts_;
-  bool needs_samples_, needs_similarity_, needs_values_;
+  bool needs_samples_;     // Some validator evaluates by recomputation.
+  bool needs_similarity_;  // Some validator evaluates by similarity.
+  bool needs_values_;      // Some validator evaluates by loss_improvement.
   std::vector<EpochUpdate> latest_;
-  std::vector<std::uint32_t> places_;  // [miners] in `latest_`; only valid if that update is the miner's
-  std::vector<double> gains_;          // [miners] in shares of an epoch's ratings; empty if no earlier work is left out
+  std::vector<std::uint32_t> index_of_miner_;  // [miners] in `latest_`; only valid if that update is the miner's
+  std::vector<double> gains_;  // [miners] in shares of an epoch's ratings; empty if no earlier work is left out
 };
 
 }  // namespace stakemine::protocol

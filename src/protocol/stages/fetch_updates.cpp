@@ -15,12 +15,15 @@ std::vector<MinerIndex> FetchUpdates::wanted_senders(const WorkPlan& plan) const
   if (!parts_.setup.best_rated_count) return senders;
   const std::size_t count = *parts_.setup.best_rated_count;
   const std::span<const double> ratings = parts_.aggregator.ratings();
-  if (std::ranges::none_of(ratings, [](double rating) { return rating > 0; })) {
-    // Before the first ratings, the step keeps all updates. A task without numbers applies no step, and its few rounds
-    // stand for a long training, so it has the usual number of downloads from the start.
+  const bool has_ratings = std::ranges::any_of(ratings, [](double rating) { return rating > 0; });
+  if (!has_ratings) {
+    // Fetch all updates, because the step "best_rated" keeps all of them before the first ratings. But fetch only
+    // `count` of them if the task's updates have no numbers. Such a task applies no step, and its few rounds stand for
+    // a long training.
     if (parts_.workload.update_size() == 0) senders.resize(std::min(count, senders.size()));
     return senders;
   }
+
   const std::vector<double> equal_weights(senders.size(), 1);
   std::vector<MinerIndex> best;
   for (const std::size_t row : aggregation::best_rated_rows(senders, equal_weights, ratings, count))
@@ -30,17 +33,20 @@ std::vector<MinerIndex> FetchUpdates::wanted_senders(const WorkPlan& plan) const
 
 std::optional<Request> FetchUpdates::begin(RoundState& round, engine::Context& /*context*/) {
   if (round.plan.size() == 0) return std::nullopt;
-  std::vector<std::uint32_t> sent(parts_.population.size());
-  for (const MinerIndex miner : round.plan.miner) ++sent[miner];
+  std::vector<std::uint32_t> updates_sent(parts_.population.size());  // [miners]
+  for (const MinerIndex miner : round.plan.miner) ++updates_sent[miner];
   const std::vector<MinerIndex> senders = wanted_senders(round.plan);
-  std::uint64_t wanted = 0;
-  for (const MinerIndex sender : senders) wanted += sent[sender];
+  std::uint64_t wanted_updates = 0;
+  for (const MinerIndex sender : senders) wanted_updates += updates_sent[sender];
+
+  // Each member downloads all wanted updates, except those that it has sent itself.
   actors_.clear();
   bytes_.clear();
   for (const MinerIndex miner : exchange_members(round)) {
-    const std::uint64_t own = std::ranges::binary_search(senders, miner) ? sent[miner] : 0;
+    std::uint64_t downloads = wanted_updates;
+    if (std::ranges::binary_search(senders, miner)) downloads -= updates_sent[miner];
     actors_.push_back(actor_of(miner));
-    bytes_.push_back((wanted - own) * parts_.workload.update_message_bytes());
+    bytes_.push_back(downloads * parts_.workload.update_message_bytes());
   }
   return Request{.targets = actors_,
                  .bytes = bytes_,

@@ -17,8 +17,11 @@ class JudgeLeader final : public RoundStage {
                                       engine::Context& context) override;
 
  private:
+  /// Adds a committed round to the totals, and marks the validators that lack its aggregate as behind.
   void count_commit();
+  /// Restores the state that was saved at the start of the round.
   void undo_leaders_work(RoundState& round);
+  /// Ends a round without a commit: counts it, undoes its work, and records all of its shards as lost.
   void make_void(RoundState& round, VirtualTime now);
 
   RunParts& parts_;

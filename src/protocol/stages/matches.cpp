@@ -15,17 +15,21 @@ namespace {
 
 constexpr double kNoGain = std::numeric_limits<double>::quiet_NaN();
 
-// \param noise standard deviation, as a share of the mean absolute gain.
+// Adds Gaussian noise to each finite gain. `noise` is its standard deviation, as a share of the mean absolute gain.
 void add_noise_to_gains(std::vector<double>& gains, double noise, KeyedRandom& random) {
   if (noise == 0) return;
-  double sum = 0, count = 0;
+  double sum = 0;
+  double count = 0;
   for (const double gain : gains) {
     if (!std::isfinite(gain)) continue;
     sum += std::abs(gain);
     ++count;
   }
+  if (count == 0) return;
+
+  const double deviation = noise * sum / count;
   for (double& gain : gains)
-    if (std::isfinite(gain)) gain += noise * sum / count * random.normal();
+    if (std::isfinite(gain)) gain += deviation * random.normal();
 }
 
 }  // namespace
@@ -36,6 +40,7 @@ Matches::Matches(const RunParts& parts) : parts_(parts) {
   for (std::uint32_t validator = 0; validator < validators.size(); ++validator) {
     const consensus::Rater& rater = *validators.group_of(validator).rater;
     if (!rater.keeps_skills()) continue;
+    // The shared arrays get their sizes here, so that they stay empty if no validator needs them.
     skills_.resize(validators.size());
     skills_[validator].resize(miners);
     failures_.resize(miners);
@@ -46,54 +51,79 @@ Matches::Matches(const RunParts& parts) : parts_(parts) {
 void Matches::add(const RoundState& round) {
   if (skills_.empty()) return;
   // An asynchronous round waits for nobody, so no update is missing in it.
-  if (!parts_.setup.protocol.is_asynchronous()) {
-    const std::span<const std::uint64_t> assigned = parts_.assigner.shards();
-    for (std::size_t miner = 0; miner < assigned.size(); ++miner)
-      if (assigned[miner] > 0 && round.accepted_work[miner] == 0 &&
-          !parts_.book.is_excused(static_cast<MinerIndex>(miner)))
-        failures_[miner] = std::max(failures_[miner], Failure::missing);
+  if (!parts_.setup.protocol.is_asynchronous()) note_missing_updates(round);
+  for (const RoundOffence& offence : round.offences) {
+    const bool is_by_miner = offence.holder < failures_.size();
+    if (is_by_miner) failures_[offence.holder] = Failure::wrong;
   }
-  for (const RoundOffence& offence : round.offences)
-    if (offence.holder < failures_.size()) failures_[offence.holder] = Failure::wrong;
-  for (const MinerIndex miner : round.new_identities) {
-    failures_[miner] = Failure::none;
-    for (std::vector<consensus::Skill>& skills : skills_)
-      if (!skills.empty()) skills[miner] = {};
-  }
+  for (const MinerIndex miner : round.new_identities) forget(miner);
+
+  // Note the shards on which each miner's update can be tested. These are all shards that the miner holds, or, if
+  // miners hold none, the shards of its update.
   if (shards_.empty()) return;
   const std::span<const ShardRange> held = parts_.workload.shards_of_miners();
-  for (std::size_t update = 0; update < round.rated_plan().size(); ++update) {
-    const MinerIndex miner = round.rated_plan().miner[update];
-    shards_[miner] = held.empty() ? round.rated_plan().shards[update] : held[miner];
+  const WorkPlan& plan = round.rated_plan();
+  for (std::size_t update = 0; update < plan.size(); ++update) {
+    const MinerIndex miner = plan.miner[update];
+    shards_[miner] = held.empty() ? plan.shards[update] : held[miner];
   }
+}
+
+void Matches::note_missing_updates(const RoundState& round) {
+  const std::span<const std::uint64_t> assigned = parts_.assigner.shards();
+  for (MinerIndex miner = 0; miner < assigned.size(); ++miner) {
+    const bool is_missing = assigned[miner] > 0 && round.accepted_work[miner] == 0;
+    if (!is_missing || parts_.book.is_excused(miner)) continue;
+    failures_[miner] = std::max(failures_[miner], Failure::missing);  // A worse failure stays.
+  }
+}
+
+void Matches::forget(MinerIndex miner) {
+  failures_[miner] = Failure::none;
+  for (std::vector<consensus::Skill>& skills : skills_)
+    if (!skills.empty()) skills[miner] = {};
 }
 
 void Matches::end_epoch(std::span<const EpochUpdate> updates) {
   players_.clear();
-  auto next = updates.begin();
+  auto next_update = updates.begin();  // The updates ascend by miner.
   for (MinerIndex miner = 0; miner < failures_.size(); ++miner) {
-    const EpochUpdate* const update = next != updates.end() && next->miner == miner ? &*next++ : nullptr;
-    const Failure failure = std::exchange(failures_[miner], Failure::none);
-    if (update != nullptr || failure != Failure::none)
-      players_.push_back({miner, failure == Failure::wrong ? nullptr : update});
+    const EpochUpdate* update = nullptr;
+    if (next_update != updates.end() && next_update->miner == miner) {
+      update = &*next_update;
+      ++next_update;
+    }
+    const Failure failure = failures_[miner];
+    failures_[miner] = Failure::none;
+
+    const bool had_work = update != nullptr || failure != Failure::none;
+    if (!had_work) continue;
+    players_.push_back({.miner = miner, .update = failure == Failure::wrong ? nullptr : update});
   }
 }
 
 double Matches::gain_on_own_rows(std::uint32_t validator, Round round, const EpochUpdate& update) const {
-  constexpr int kValidatorBits = 32;  // Keys below 2^32 belong to the validators' test rows.
-  const std::uint64_t node = validator + ((std::uint64_t{update.miner} + 1) << kValidatorBits);
   const auto* const model = as_model_workload(parts_.workload);
   if (model == nullptr) return kNoGain;
-  auto rows = model->own_rows(shards_[update.miner], parts_.setup.validators->group_of(validator).rows,
-                              KeyedRandom{parts_.setup.seed, Purpose::held_out, node, round});
-  return rows == nullptr ? kNoGain : UpdateEvaluator{std::move(rows)}.gain(update);
+
+  // Give each pair of validator and miner its own random key. Keys below 2^32 belong to the validators' test rows.
+  constexpr int kValidatorBits = 32;
+  const std::uint64_t key = validator + ((std::uint64_t{update.miner} + 1) << kValidatorBits);
+  const KeyedRandom random{parts_.setup.seed, Purpose::held_out, key, round};
+  const std::uint64_t row_count = parts_.setup.validators->group_of(validator).rows;
+  auto rows = model->own_rows(shards_[update.miner], row_count, random);
+  if (rows == nullptr) return kNoGain;
+
+  UpdateEvaluator evaluator{std::move(rows)};
+  return evaluator.gain(update);
 }
 
 void Matches::play(std::uint32_t validator, Round round, std::span<const std::uint32_t> sample) {
   const ValidatorGroup& group = parts_.setup.validators->group_of(validator);
   UpdateEvaluator evaluator{parts_, validator, round};
   std::vector<std::uint32_t> miners;
-  std::vector<double> gains, own_gains;
+  std::vector<double> gains;
+  std::vector<double> own_gains;  // on each miner's own training rows; empty unless the validator tests that
   for (const std::uint32_t index : sample) {
     const auto& [miner, update] = players_[index];
     miners.push_back(miner);
@@ -101,6 +131,7 @@ void Matches::play(std::uint32_t validator, Round round, std::span<const std::ui
     if (group.rater->tests_own_data())
       own_gains.push_back(update == nullptr ? kNoGain : gain_on_own_rows(validator, round, *update));
   }
+
   KeyedRandom random{parts_.setup.seed, Purpose::rating, validator, round};
   add_noise_to_gains(gains, group.noise, random);
   add_noise_to_gains(own_gains, group.noise, random);

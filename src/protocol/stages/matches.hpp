@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The matches of validators that keep skills: who takes part in an epoch, and what each validator has learned.
+/// The matches of validators that keep skills: who takes part in an epoch, and what each validator has learned. In a
+/// match, a validator compares the gains of some miners' updates, and adjusts its estimates of their skills.
 #pragma once
 
 #include "stakemine/consensus/rater.hpp"
@@ -44,6 +45,12 @@ class Matches {
  private:
   /// The worst that a miner has done in the epoch.
   enum class Failure : std::uint8_t { none, missing, wrong };
+
+  /// Notes a failure for each miner that had shards in the round, has no accepted work, and has no excuse.
+  void note_missing_updates(const RoundState& round);
+  /// Resets the miner's failure, and what all validators have learned about it.
+  void forget(MinerIndex miner);
+  /// Returns the update's gain on a sample of its own miner's training rows, or NaN if there are no such rows.
   [[nodiscard]] double gain_on_own_rows(std::uint32_t validator, Round round, const EpochUpdate& update) const;
 
   const RunParts& parts_;

@@ -29,11 +29,15 @@ class MergeResults final : public RoundStage {
       accepted.push_back({.miner = round.plan.miner[update], .shards = round.plan.shards[update]});
       if (round.updates.is_stored()) accepted.back().update = round.updates.row(update).front();
     }
-    if (merger_.merge(std::move(accepted))) {
+    const bool has_result = merger_.merge(std::move(accepted));
+    if (has_result) {
       round.record.metrics.add(kBytes, merger_.uncounted_bytes());
       const Duration busy = merger_.spend_merging(results_at_coordinator(round.plan.size()));
-      return busy > Duration{0} ? std::optional{Request{.timeout = busy}} : std::nullopt;
+      if (busy > Duration{0}) return Request{.timeout = busy};
+      return std::nullopt;
     }
+
+    // Make the aggregation refuse, so that the round applies nothing.
     round.combine = [](RoundState&, const aggregation::Updates&) {
       aggregation::Aggregate none;
       none.refusal = "all accepted results were empty";
@@ -43,9 +47,12 @@ class MergeResults final : public RoundStage {
   }
 
  private:
+  /// Returns how many results the coordinator merges. If aggregators combine results, it gets at most one from each
+  /// aggregator of the top level.
   [[nodiscard]] std::uint64_t results_at_coordinator(std::uint64_t accepted) const {
     if (tree_ == nullptr || tree_->relays_updates()) return accepted;
-    return std::min<std::uint64_t>(accepted, tree_->shape().size_of(tree_->shape().levels()));
+    const std::uint32_t top_level = tree_->shape().levels();
+    return std::min<std::uint64_t>(accepted, tree_->shape().size_of(top_level));
   }
 
   ResultMerger& merger_;

@@ -12,11 +12,16 @@ namespace stakemine::protocol {
 std::optional<Request> ProposeAggregate::begin(RoundState& round, engine::Context& context) {
   const VirtualTime now = context.now();
   if (!led_.has_leader_at(now)) return std::nullopt;
-  const VirtualTime returns = parts_.faults.blocked_until(parts_.population.size() + *led_.leader, now);
-  if (returns >= later(now, leadership_.timeout)) {  // The hub is out of service, or one outage follows another.
+
+  // The leader counts as failed if it is blocked for a whole timeout. That happens if the hub is out of service, or if
+  // one outage follows another.
+  const std::uint32_t leader_node = parts_.population.size() + *led_.leader;
+  const VirtualTime blocked_until = parts_.faults.blocked_until(leader_node, now);
+  if (blocked_until >= later(now, leadership_.timeout)) {
     led_.fails = now;
     return std::nullopt;
   }
+
   led_.proposed = now;
   led_.is_forged = forge(round);
   led_.opinions.assign(validators_.size(), Opinion::none);
@@ -24,82 +29,122 @@ std::optional<Request> ProposeAggregate::begin(RoundState& round, engine::Contex
   stakes_ = parts_.voting_stakes(round);
   step_ = votes_early() ? Step::checks : Step::aggregate;
   attempts_ = 1;
-  unsent_.clear();
-  for (std::uint32_t validator = 0; validator < validators_.size(); ++validator) {
-    if (validator == *led_.leader || parts_.has_left(validator, round)) continue;
-    const bool fetches = leadership_.is_behind[validator] != 0 && transfer_.is_up(validator, now);
-    unsent_.push_back({.validator = validator,
-                       .bytes = parts_.workload.uncompressed_update_bytes() + (fetches ? transfer_.state_bytes() : 0),
-                       .brings_state = fetches});
-  }
+  list_deliveries(round, now);
+
+  // For an early vote, add the checks to these deliveries. A forgery with numbers that are not finite needs no check.
   if (votes_early()) {
-    if (is_valid_update(round.aggregate.result) || !led_.is_forged)
+    const bool is_obvious_forgery = led_.is_forged && !is_valid_update(round.aggregate.result);
+    if (!is_obvious_forgery)
       for (Delivery& delivery : unsent_) draw_check(round, delivery);
     approvals_.emplace(stakes_);
-    if (count_approval(*led_.leader)) unsent_.clear();
+    const bool has_quorum_alone = count_approval(*led_.leader);
+    if (has_quorum_alone) unsent_.clear();
   }
-  if (returns > now) return Request{.timeout = returns - now, .waits_for = WaitKind::votes};
+
+  if (blocked_until > now) return Request{.timeout = blocked_until - now, .waits_for = WaitKind::votes};
   return next_request(round, now);
 }
 
-// If the task's updates have no numbers, the conduct alone decides.
+void ProposeAggregate::list_deliveries(const RoundState& round, VirtualTime now) {
+  unsent_.clear();
+  for (std::uint32_t validator = 0; validator < validators_.size(); ++validator) {
+    if (validator == *led_.leader || parts_.has_left(validator, round)) continue;
+    const bool fetches_model = leadership_.is_behind[validator] != 0 && transfer_.is_up(validator, now);
+    std::uint64_t bytes = parts_.workload.uncompressed_update_bytes();
+    if (fetches_model) bytes += transfer_.state_bytes();
+    unsent_.push_back({.validator = validator, .bytes = bytes, .brings_state = fetches_model});
+  }
+}
+
 bool ProposeAggregate::forge(RoundState& round) const {
   const auto& conduct = validators_.group_of(*led_.leader).as_leader;
   if (!conduct || conduct->forges == nullptr) return false;
   const std::uint32_t node = parts_.population.size() + *led_.leader;
   adversary::Sender sender{node, round.number, {parts_.setup.seed, Purpose::behavior, node, round.number}};
-  if (const adversary::Intermittence* const when = conduct->forges->intermittence())
-    if (round.number <= when->after_rounds || sender.random.uniform() >= when->share) return false;
+
+  // An intermittent attacker is honest in the first rounds, and then forges in a random share of the rounds.
+  if (const adversary::Intermittence* const intermittence = conduct->forges->intermittence()) {
+    if (round.number <= intermittence->after_rounds) return false;
+    const double draw = sender.random.uniform();
+    if (draw >= intermittence->share) return false;
+  }
+
+  // If the task's updates have no numbers, there is nothing to change. The aggregate of any work then counts as forged.
   if (parts_.workload.update_size() == 0) return round.plan.size() > 0;
-  return !round.aggregate.result.empty() &&
-         forge_aggregate(*conduct->forges, sender, led_.last_aggregate, round.aggregate.result);
+  if (round.aggregate.result.empty()) return false;
+  return forge_aggregate(*conduct->forges, sender, led_.last_aggregate, round.aggregate.result);
 }
 
 std::optional<Request> ProposeAggregate::next_request(const RoundState& round, VirtualTime now) {
   if (!led_.has_leader_at(now)) return std::nullopt;
-  if (unsent_.empty() && std::exchange(step_, Step::checks) == Step::aggregate) draw_checks(round);
+  const bool has_sent_aggregate = step_ == Step::aggregate && unsent_.empty();
+  if (has_sent_aggregate) {
+    step_ = Step::checks;
+    draw_checks(round);
+  }
   if (!unsent_.empty()) return send(round, now);
+
+  // Nothing is left to send, so the opinions are final.
   led_.is_refuted = !has_quorum_without(Opinion::objects);
   led_.extra += now - led_.proposed;
   return std::nullopt;
 }
 
 std::optional<Request> ProposeAggregate::send(const RoundState& round, VirtualTime now) {
-  if (network::MessageFaults* const messages = parts_.setup.messages)
-    if (const network::Outage outage = messages->leader_outage(now, {}); outage.from <= now) {
-      if (!outage.lasts(leadership_.timeout))
-        return Request{.timeout = outage.until - now, .waits_for = WaitKind::votes};
+  if (network::MessageFaults* const messages = parts_.setup.messages) {
+    const network::Outage outage = messages->leader_outage(now, {});
+    const bool is_in_outage = outage.from <= now;
+    if (is_in_outage && outage.lasts(leadership_.timeout)) {
       led_.fails = now;
       return std::nullopt;
     }
-  if (!votes_early()) return transfer_.begin(std::exchange(unsent_, {}), now);
-  return transfer_.begin(std::exchange(unsent_, {}), now, [this, &round](const Delivery& delivery) {
-    return has_state(delivery) && opinion_after(round, delivery) == Opinion::approves &&
-           count_approval(delivery.validator);
-  });
+    if (is_in_outage) return Request{.timeout = outage.until - now, .waits_for = WaitKind::votes};
+  }
+
+  std::vector<Delivery> deliveries = std::exchange(unsent_, {});
+  if (!votes_early()) return transfer_.begin(std::move(deliveries), now);
+
+  // For an early vote, count each approval when its delivery is done, and end the transfers once a quorum approves.
+  const auto completes_quorum = [this, &round](const Delivery& delivery) {
+    const bool approves = has_state(delivery) && opinion_after(round, delivery) == Opinion::approves;
+    if (!approves) return false;
+    return count_approval(delivery.validator);
+  };
+  return transfer_.begin(std::move(deliveries), now, completes_quorum);
 }
 
 std::optional<Request> ProposeAggregate::on_responses(RoundState& round, const engine::Responses& responses,
                                                       engine::Context& context) {
-  if (round.request.targets.empty()) return next_request(round, context.now());
+  const bool was_timer = round.request.targets.empty();
+  if (was_timer) return next_request(round, context.now());
+
   const std::span<const Delivery> deliveries = transfer_.end(responses, context.now());
   const bool has_ended_early = approvals_ && approvals_->quorum();
   for (const Delivery& delivery : deliveries) {
     if (delivery.is_lost) unsent_.push_back(delivery);
     if (!has_state(delivery)) continue;
-    const bool has_aggregate = delivery.carried_bytes >= static_cast<double>(delivery.bytes - delivery.check_bytes);
     if (delivery.is_done) {
       receive(round, delivery);
-    } else if (has_ended_early && delivery.is_check && delivery.carried_bytes > 0 && has_aggregate) {
+      continue;
+    }
+    // If an early quorum has interrupted a check, the validator may have the aggregate, which precedes the updates in
+    // its message. It is then up to date, but undecided.
+    const auto bytes_before_updates = static_cast<double>(delivery.bytes - delivery.check_bytes);
+    const bool has_aggregate = delivery.carried_bytes > 0 && delivery.carried_bytes >= bytes_before_updates;
+    if (has_ended_early && delivery.is_check && has_aggregate) {
       leadership_.is_behind[delivery.validator] = 0;
       led_.opinions[delivery.validator] = Opinion::undecided;
     }
   }
-  // Lost messages are sent again after the votes' timeout, if no quorum is possible without them.
+
+  // Send the lost messages again after the votes' timeout, if no quorum is possible without them.
   const consensus::QuorumOptions votes = *parts_.setup.consensus->vote_options();
-  if (!unsent_.empty() && led_.has_leader_at(context.now()) && !has_quorum_without(Opinion::none) &&
-      attempts_++ < votes.attempts)
-    return Request{.timeout = duration_from_seconds(votes.timeout_s), .waits_for = WaitKind::votes};
+  const bool can_resend = !unsent_.empty() && led_.has_leader_at(context.now());
+  if (can_resend && !has_quorum_without(Opinion::none)) {
+    ++attempts_;
+    if (attempts_ <= votes.attempts)
+      return Request{.timeout = duration_from_seconds(votes.timeout_s), .waits_for = WaitKind::votes};
+  }
   unsent_.clear();
   return next_request(round, context.now());
 }
@@ -108,11 +153,11 @@ bool ProposeAggregate::has_state(const Delivery& delivery) const {
   return leadership_.is_behind[delivery.validator] == 0 || delivery.brings_state;
 }
 
-// Numbers that are not finite need no check.
 Opinion ProposeAggregate::opinion_after(const RoundState& round, const Delivery& delivery) const {
-  const bool objects = led_.is_forged && is_honest(delivery.validator) &&
-                       (delivery.is_check || !is_valid_update(round.aggregate.result));
-  return objects ? Opinion::objects : Opinion::approves;
+  if (!led_.is_forged || !is_honest(delivery.validator)) return Opinion::approves;
+  // An honest validator finds a forgery by its check, or without a check if a number is not finite.
+  const bool finds_forgery = delivery.is_check || !is_valid_update(round.aggregate.result);
+  return finds_forgery ? Opinion::objects : Opinion::approves;
 }
 
 void ProposeAggregate::receive(const RoundState& round, const Delivery& delivery) {
@@ -125,22 +170,26 @@ void ProposeAggregate::receive(const RoundState& round, const Delivery& delivery
   led_.opinions[validator] = opinion_after(round, delivery);
 }
 
-// A vote cannot rely on a validator that is silent, votes twice, or misses the timeout.
 bool ProposeAggregate::count_approval(std::uint32_t validator) {
+  // Leave out a validator that is silent, votes twice, or misses the timeout. The vote cannot rely on it.
   const consensus::Rater& rater = *validators_.group_of(validator).rater;
-  if (rater.voting() == consensus::VotingBehavior::faithful &&
-      rater.delay_s() < parts_.setup.consensus->vote_options()->timeout_s)
-    approvals_->add(validator, std::nullopt);
+  const bool votes_faithfully = rater.voting() == consensus::VotingBehavior::faithful;
+  const bool is_reliable = votes_faithfully && rater.delay_s() < parts_.setup.consensus->vote_options()->timeout_s;
+  if (is_reliable) approvals_->add(validator, std::nullopt);
   return approvals_->quorum().has_value();
 }
 
 void ProposeAggregate::draw_check(const RoundState& round, Delivery& delivery) const {
-  constexpr std::uint64_t kFirstChecker = std::uint64_t{1} << 40;  // The samples of ratings have lower keys.
   const std::uint32_t validator = delivery.validator;
   const auto updates = static_cast<double>(round.plan.size());
   if (updates == 0 || !is_honest(validator) || stakes_[validator] == 0) return;
-  KeyedRandom random{parts_.setup.seed, Purpose::rating_sample, kFirstChecker + validator, round.number};
-  if (random.uniform() >= leadership_.options.check) return;
+
+  // Draw whether the validator checks. The offset keeps the key above those of the samples for ratings.
+  constexpr std::uint64_t kKeyOffset = std::uint64_t{1} << 40;
+  KeyedRandom random{parts_.setup.seed, Purpose::rating_sample, kKeyOffset + validator, round.number};
+  const double draw = random.uniform();
+  if (draw >= leadership_.options.check) return;
+
   delivery.is_check = true;
   delivery.check_bytes = byte_count(updates * static_cast<double>(parts_.workload.update_message_bytes()));
   delivery.bytes += delivery.check_bytes;
@@ -153,15 +202,16 @@ void ProposeAggregate::draw_checks(const RoundState& round) {
     Delivery delivery{.validator = validator};
     draw_check(round, delivery);
     if (!delivery.is_check) continue;
-    led_.opinions[validator] = Opinion::none;
+    led_.opinions[validator] = Opinion::none;  // It has no opinion until its check is done.
     unsent_.push_back(delivery);
   }
 }
 
 bool ProposeAggregate::is_honest(std::uint32_t validator) const {
   const ValidatorGroup& group = validators_.group_of(validator);
-  return !group.as_leader && group.rater->voting() == consensus::VotingBehavior::faithful &&
-         (group.rater->evaluates() || group.rater->rates_all());
+  if (group.as_leader) return false;  // Only a dishonest validator has a conduct as a leader.
+  if (group.rater->voting() != consensus::VotingBehavior::faithful) return false;
+  return group.rater->evaluates() || group.rater->rates_all();
 }
 
 bool ProposeAggregate::has_quorum_without(Opinion opinion) const {

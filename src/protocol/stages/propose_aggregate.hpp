@@ -44,20 +44,31 @@ class ProposeAggregate final : public RoundStage {
   enum class Step { aggregate, checks };
   using Delivery = ValidatorTransfer::Delivery;
 
+  /// Lets a dishonest leader change the round's aggregate. Returns whether the aggregate is forged.
   [[nodiscard]] bool forge(RoundState& round) const;
+  /// Fills `unsent_` with a delivery of the aggregate to each validator, except the leader and those that have left.
+  void list_deliveries(const RoundState& round, VirtualTime now);
+  /// Whether the validator is faithful as a leader and as a voter, and has a rater that evaluates or rates all miners.
   [[nodiscard]] bool is_honest(std::uint32_t validator) const;
   /// Whether over two thirds of the stake has another opinion than this one.
   [[nodiscard]] bool has_quorum_without(Opinion opinion) const;
   [[nodiscard]] bool votes_early() const { return leadership_.options.vote_after == consensus::VoteAfter::quorum; }
   /// Adds the updates and their evaluation if the validator checks this round's aggregate.
   void draw_check(const RoundState& round, Delivery& delivery) const;
+  /// Draws which of the approving validators check the aggregate, and adds their downloads to `unsent_`.
   void draw_checks(const RoundState& round);
+  /// Whether the validator has the current model, or gets it with this delivery.
   [[nodiscard]] bool has_state(const Delivery& delivery) const;
+  /// Returns the opinion that the validator has once this delivery is done.
   [[nodiscard]] Opinion opinion_after(const RoundState& round, const Delivery& delivery) const;
+  /// Records a delivery that is done, and sets its validator's opinion.
   void receive(const RoundState& round, const Delivery& delivery);
   /// Counts an approval for the early vote. \return whether a quorum approves.
   bool count_approval(std::uint32_t validator);
+  /// Returns the request that sends all of `unsent_`, or one that waits for the end of the leader's outage. Returns
+  /// nothing if that outage is so long that the leader counts as failed.
   std::optional<Request> send(const RoundState& round, VirtualTime now);
+  /// Returns the request for the deliveries that are left, or nothing if the stage is complete.
   std::optional<Request> next_request(const RoundState& round, VirtualTime now);
 
   RunParts& parts_;

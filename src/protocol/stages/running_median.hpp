@@ -16,14 +16,18 @@ class RunningMedian {
  public:
   /// \param value ≥ 0
   void add(double value) {
-    constexpr unsigned kDroppedBits = 42;
-    ++bins_.try_emplace(std::bit_cast<std::uint64_t>(value) >> kDroppedBits, Bin{value, 0}).first->second.count;
+    constexpr unsigned kDroppedBits = 42;  // of the 52 bits of the fraction
+    const std::uint64_t leading_bits = std::bit_cast<std::uint64_t>(value) >> kDroppedBits;
+    Bin& bin = bins_.try_emplace(leading_bits, Bin{.first = value}).first->second;
+    ++bin.count;
     ++count_;
   }
   /// Absent without a value.
   [[nodiscard]] std::optional<double> median() const {
     if (count_ == 0) return std::nullopt;
-    return (at_rank((count_ - 1) / 2) + at_rank(count_ / 2)) / 2;
+    const double lower = at_rank((count_ - 1) / 2);
+    const double upper = at_rank(count_ / 2);
+    return (lower + upper) / 2;
   }
   void serialize(Archive& archive) { archive(bins_, count_); }
 
@@ -34,6 +38,7 @@ class RunningMedian {
     void serialize(Archive& archive) { archive(first, count); }
   };
 
+  /// Returns the value with this index in ascending order.
   [[nodiscard]] double at_rank(std::uint64_t rank) const {
     for (const auto& [bits, bin] : bins_) {
       if (rank < bin.count) return bin.first;

@@ -18,15 +18,19 @@
 namespace stakemine::protocol {
 namespace {
 
-// Which figures a model has depends on its data, so the model is evaluated once to find out.
+// Throws a UserError if this run never fills the column.
 void check_stop_column(const RunParts& parts, const std::string& column) {
   if (!may_have_column(parts.setup, column))
     throw UserError(
         fmt::format("/stop_when: this network has no column \"{}\" in rounds.csv; choose another one", column));
-  if (std::ranges::find(EvaluateModel::kMetrics, column, &Metric::name) == std::end(EvaluateModel::kMetrics)) return;
+  const bool is_metric_of_model = std::ranges::count(EvaluateModel::kMetrics, column, &Metric::name) > 0;
+  if (!is_metric_of_model) return;
+
+  // Evaluate the model once to find out which metrics it has. That depends on its data.
   MetricRow row;
   EvaluateModel::write(parts.workload.evaluate({}), row);
   if (row[column]) return;
+
   std::vector<std::string_view> measured;
   for (const Metric& metric : EvaluateModel::kMetrics)
     if (row[metric.name]) measured.push_back(metric.name);
@@ -40,8 +44,12 @@ void check_stop_column(const RunParts& parts, const std::string& column) {
 StopWhen::StopWhen(RunParts& parts)
     : parts_(parts), condition_(parts.setup.stop_when.value_or(config::Condition{})), evaluation_(parts) {
   if (condition_.figure == "round") return;
-  if (std::ranges::none_of(round_metrics(), [&](const Metric& metric) { return metric.is_named(condition_.figure); })) {
-    if (parts.setup.merger != nullptr && parts.setup.merger->has_metrics()) return;
+  const auto is_wanted = [&](const Metric& metric) { return metric.is_named(condition_.figure); };
+  const bool is_built_in = std::ranges::any_of(round_metrics(), is_wanted);
+  if (!is_built_in) {
+    // Accept any other name if a user's own work can set columns. Their names are not known before the run.
+    const bool work_sets_columns = parts.setup.merger != nullptr && parts.setup.merger->has_metrics();
+    if (work_sets_columns) return;
     throw UserError(fmt::format("/stop_when: rounds.csv has no column \"{}\"; your work can set it in `on_work_round`",
                                 condition_.figure));
   }
@@ -62,8 +70,11 @@ std::optional<Request> StopWhen::begin(RoundState& round, engine::Context& conte
   is_met_ = true;
   value_ = *value;
   round.ends_run = true;
-  round.failure.clear();  // No further round is needed.
-  if (!round.record["parameter_norm"]) evaluation_.evaluate(round, context);
+  round.failure.clear();  // No further round is needed, so it is no failure if none is possible.
+
+  // Evaluate the final model, unless this round has done so.
+  const bool is_evaluated = round.record["parameter_norm"].has_value();
+  if (!is_evaluated) evaluation_.evaluate(round, context);
   return std::nullopt;
 }
 

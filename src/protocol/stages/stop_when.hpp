@@ -23,6 +23,7 @@ class StopWhen final : public RoundStage {
   void report(const RoundState& round, RunOutcome& outcome) const override;
 
  private:
+  /// Returns the round's value of the condition's column, if it has one.
   [[nodiscard]] std::optional<double> value_in(const RoundState& round) const;
 
   RunParts& parts_;

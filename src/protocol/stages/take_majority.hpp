@@ -17,7 +17,8 @@ namespace stakemine::protocol {
 
 class UpdateComparison;
 
-/// For each range of shards, the first update that equals more than half of `copies` updates bit by bit; ascending.
+/// Returns, for each range of shards, the first update that equals more than half of `copies` updates bit by bit. A
+/// range without such a majority has no entry. The list is ascending.
 [[nodiscard]] std::vector<std::size_t> majority_copies(const WorkPlan& plan, const UpdateComparison& comparison,
                                                        std::uint32_t copies);
 
@@ -35,6 +36,8 @@ class TakeMajority final : public RoundStage {
   void report(const RoundState&, RunOutcome& outcome) const override { outcome.verified = verified_; }
 
  private:
+  /// Compares the majorities' decisions with the true results, and fills the round's columns about verification.
+  /// \param accepted is the result of majority_copies().
   void count_wrong_copies(RoundState& round, std::span<const std::size_t> accepted);
 
   RunParts& parts_;

@@ -30,12 +30,15 @@ class ThroughTree final : public RoundStage {
   void report(const RoundState& round, RunOutcome& outcome) const override { stage_->report(round, outcome); }
 
  private:
+  /// Prepares the tree for the stage's request, if that goes to miners. Returns the request to send.
   [[nodiscard]] std::optional<Request> route(const RoundState& round, std::optional<Request> request);
 
   std::unique_ptr<RoundStage> stage_;
   RunParts& parts_;
-  bool is_in_tree_ = false;          // the open request
-  double messages_ = 0, bytes_ = 0;  // of the round before that request
+  bool is_in_tree_ = false;  // whether the open request passes the tree
+  // These two are the round's counts before that request.
+  double messages_before_ = 0;
+  double bytes_before_ = 0;
 };
 
 }  // namespace stakemine::protocol

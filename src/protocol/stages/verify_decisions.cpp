@@ -13,46 +13,90 @@
 #include <utility>
 
 namespace stakemine::protocol {
+namespace {
 
+// Updates the miners' counts of passed checks, their confirmed speeds and their reputations. It may sort both lists.
+void enter_outcomes_of_checks(RunParts& parts, RoundState& round, std::vector<MinerIndex>& passed,
+                              std::vector<MinerIndex>& failed, const BlockRunner& runner) {
+  // The count of a miner that has failed any check in this round starts again at 0.
+  for (const MinerIndex miner : passed) ++round.checks_passed[miner];
+  for (const MinerIndex miner : failed) round.checks_passed[miner] = 0;
+
+  // Confirm the speeds of the miners that have passed all of their checks in this round.
+  if (parts.speeds) {
+    for (const MinerIndex miner : passed)
+      if (round.checks_passed[miner] > 0) parts.speeds->confirm(miner);
+  }
+
+  if (parts.reputations) {
+    sort_indices(passed, runner);
+    sort_indices(failed, runner);
+    parts.reputations->observe(passed, failed);
+    round.new_identities = parts.reputations->new_identities();
+  }
+}
+
+}  // namespace
+
+// Extends `authors_` to the updates that were added to the plan since the last call.
 void VerifyUpdates::note_authors(const RoundState& round) {
   const std::size_t known = authors_.size();
   authors_.resize(round.plan.size());
   run_index_blocks(runner_, authors_.size() - known, [&](IndexBlock block) {
     for (std::size_t update = known + block.first; update < known + block.end; ++update) {
       const MinerIndex miner = round.plan.miner[update];
-      authors_[update] = {miner, parts_.population.behavior(miner).is_honest(), round.checks_passed[miner]};
+      authors_[update] = {.miner = miner,
+                          .is_honest = parts_.population.behavior(miner).is_honest(),
+                          .checks_passed = round.checks_passed[miner]};
     }
   });
 }
 
 bool VerifyUpdates::agree(const RoundState& round, std::size_t a, std::size_t b) const {
-  if (a == b || (round.updates.row(a).empty() && authors_[a].is_honest && authors_[b].is_honest)) return true;
+  if (a == b) return true;
+  // Two honest updates without numbers always agree. Reading `authors_` for this case saves cache misses.
+  const bool has_numbers = !round.updates.row(a).empty();
+  if (!has_numbers && authors_[a].is_honest && authors_[b].is_honest) return true;
   return UpdateComparison{round, parts_.population}.agree(a, b);
 }
 
+// Audits a range: the coordinator recomputes it, and accepts the first update that is correct.
 void VerifyUpdates::recompute(RoundState& round, RangeToVerify& range) {
   Recomputation recomputation{round, parts_.population, parts_.workload};
   range.is_audited = true;
-  if (!std::exchange(range.is_checked, true)) {  // A retry is compared with the result of the first audit.
-    const ShardRange shards = round.plan.shards[range.updates.front()];
+
+  // Count the audit's work only once. A retry is compared with the result of the first audit.
+  if (!range.is_checked) {
+    range.is_checked = true;
+    const std::size_t original = range.updates.front();
+    const ShardRange shards = round.plan.shards[original];
     round.record.metrics.add(kCheckedShards, shards.count);
-    audited_flops_ += parts_.workload.flops(round.plan.miner[range.updates.front()], shards);
+    audited_flops_ += parts_.workload.flops(round.plan.miner[original], shards);
   }
-  for (const std::size_t update : range.updates)
-    if (!range.accepted && recomputation.confirms(update)) range.accepted = update;
+
+  for (const std::size_t update : range.updates) {
+    if (range.accepted) break;
+    if (recomputation.confirms(update)) range.accepted = update;
+  }
 }
 
+// Asks the verification rule about a range, and stores its verdict in the range. `copies` is working memory.
 Verdict::Kind VerifyUpdates::judge(const RoundState& round, RangeToVerify& range,
                                    std::vector<UpdateCopy>& copies) const {
+  // Label each update with the first update that agrees with it, so that equal results have equal labels.
   copies.resize(range.updates.size());
-  for (auto copy = copies.begin(); const std::size_t update : range.updates) {
-    const auto first =
-        std::ranges::find_if(range.updates, [&](std::size_t other) { return agree(round, update, other); });
-    *copy++ = {.value = *first, .passed = authors_[update].checks_passed};
+  auto copy = copies.begin();
+  for (const std::size_t update : range.updates) {
+    const auto agrees = [&](std::size_t other) { return agree(round, update, other); };
+    const std::size_t label = *std::ranges::find_if(range.updates, agrees);
+    *copy = {.value = label, .passed = authors_[update].checks_passed};
+    ++copy;
   }
+
   const Verdict verdict = rule_.judge(copies, range.draw);
+  const bool needs_more_copies = verdict.kind == Verdict::Kind::more;
   range.copies_needed = verdict.copies;
-  range.is_open = verdict.kind == Verdict::Kind::more && range.miners_asked < rule_.maximum_copies();
+  range.is_open = needs_more_copies && range.miners_asked < rule_.maximum_copies();
   if (verdict.kind == Verdict::Kind::accepted) {
     range.accepted = verdict.value;
     range.is_checked = range.updates.size() > 1;
@@ -60,38 +104,48 @@ Verdict::Kind VerifyUpdates::judge(const RoundState& round, RangeToVerify& range
   return verdict.kind;
 }
 
+// Judges all open ranges, and runs the audits that the rule asks for. Returns the ranges that need another copy.
 std::vector<std::size_t> VerifyUpdates::undecided(RoundState& round) {
   struct Judged {
-    std::vector<std::size_t> open, audited;
-    std::uint64_t lone_quorums = 0;
+    std::vector<std::size_t> open;
+    std::vector<std::size_t> to_audit;
+    std::uint64_t lone_quorums = 0;  // decisions in which all agreeing copies came from one miner
   };
   note_authors(round);
+
+  // Judge blocks of ranges in parallel.
   std::vector<Judged> of_blocks(index_block_count(ranges_.size()));
   run_index_blocks(runner_, ranges_.size(), [&](IndexBlock block) {
-    Judged judged;
-    std::vector<UpdateCopy> copies;
     for (std::size_t index = block.first; index < block.end; ++index)
       if (ranges_[index].is_open) __builtin_prefetch(&authors_[ranges_[index].updates.back()]);
+
+    Judged judged;
+    std::vector<UpdateCopy> copies;
     for (std::size_t index = block.first; index < block.end; ++index) {
       RangeToVerify& range = ranges_[index];
       if (!range.is_open) continue;
-      const Verdict::Kind verdict = judge(round, range, copies);
+      const Verdict::Kind verdict = judge(round, range, copies);  // This may close the range.
       if (range.is_open) judged.open.push_back(index);
-      if (verdict == Verdict::Kind::recompute) judged.audited.push_back(index);
-      if (verdict == Verdict::Kind::accepted && range.is_checked && is_lone_quorum(round, range)) ++judged.lone_quorums;
+      if (verdict == Verdict::Kind::recompute) judged.to_audit.push_back(index);
+      const bool is_lone = verdict == Verdict::Kind::accepted && range.is_checked && is_lone_quorum(round, range);
+      if (is_lone) ++judged.lone_quorums;
     }
     of_blocks[block.number] = std::move(judged);
   });
+
+  // Join the blocks' results and run the audits on this thread, in the order of the ranges.
   std::vector<std::size_t> open_ranges;
   for (const Judged& judged : of_blocks) {
     open_ranges.insert(open_ranges.end(), judged.open.begin(), judged.open.end());
-    for (const std::size_t index : judged.audited) __builtin_prefetch(&ranges_[index]);
-    for (const std::size_t index : judged.audited) recompute(round, ranges_[index]);
+    for (const std::size_t index : judged.to_audit) __builtin_prefetch(&ranges_[index]);
+    for (const std::size_t index : judged.to_audit) recompute(round, ranges_[index]);
     verified_.lone_quorums += judged.lone_quorums;
   }
   return open_ranges;
 }
 
+// Whether several copies agree with the range's accepted update, and all of them come from the same miner. That needs
+// a draw of checkers with repetition. The range must have an accepted update.
 bool VerifyUpdates::is_lone_quorum(const RoundState& round, const RangeToVerify& range) const {
   if (draw_ != CheckerDraw::with_repetition) return false;
   std::size_t votes = 0;
@@ -103,37 +157,48 @@ bool VerifyUpdates::is_lone_quorum(const RoundState& round, const RangeToVerify&
   return votes > 1;
 }
 
-// The aggregation screens only the accepted update, so the other invalid ones must be found here.
+// Records an offence if the update has failed its range's check, or is invalid. The aggregation screens only the
+// accepted update, so the other invalid ones must be found here.
 void VerifyUpdates::note_offence(RoundState& round, const RangeToVerify& range, std::size_t update) const {
   using enum RoundOffence::Kind;
   if (range.accepted == update) return;
   const bool agrees = range.accepted && agree(round, update, *range.accepted);
   const bool has_failed = range.is_checked && !agrees;
   const bool is_valid = UpdateComparison{round, parts_.population}.is_valid(update);
-  if (has_failed || !is_valid)
-    round.offences.push_back({is_valid ? wrong_update : invalid_update, round.plan.miner[update], has_failed});
+  if (is_valid && !has_failed) return;
+  const RoundOffence::Kind kind = is_valid ? wrong_update : invalid_update;
+  round.offences.push_back({.kind = kind, .holder = round.plan.miner[update], .failed_check = has_failed});
 }
 
+// Lists what was decided about the ranges in [first_range, end): the accepted updates, the miners that have passed or
+// failed a check, and the doubtful updates. An update is doubtful if it is rejected or invalid, or may be wrong.
 VerifyUpdates::Decisions VerifyUpdates::decisions_of(const RoundState& round, std::size_t first_range,
                                                      std::size_t end) const {
   Decisions decisions;
   decisions.accepted.reserve(end - first_range);
   for (std::size_t index = first_range; index < end; ++index)
     __builtin_prefetch(&authors_[ranges_[index].updates.back()]);
+
   for (std::size_t index = first_range; index < end; ++index) {
     const RangeToVerify& range = ranges_[index];
     if (range.accepted) decisions.accepted.push_back(static_cast<std::uint32_t>(*range.accepted));
     for (const std::size_t update : range.updates) {
       const bool agrees = range.accepted && agree(round, update, *range.accepted);
-      if (range.is_checked) (agrees ? decisions.passed : decisions.failed).push_back(authors_[update].miner);
-      if (!agrees || !authors_[update].is_honest ||
-          (range.accepted != update && !is_valid_update(round.updates.row(update))))
-        decisions.doubtful.emplace_back(index, update);
+      if (range.is_checked) {
+        std::vector<MinerIndex>& miners = agrees ? decisions.passed : decisions.failed;
+        miners.push_back(authors_[update].miner);
+      }
+      // An honest update that agrees is doubtful only if it is invalid. The aggregation screens the accepted one.
+      bool is_doubtful = !agrees || !authors_[update].is_honest;
+      if (!is_doubtful && range.accepted != update) is_doubtful = !is_valid_update(round.updates.row(update));
+      if (is_doubtful) decisions.doubtful.emplace_back(index, update);
     }
   }
   return decisions;
 }
 
+// Rejects the doubtful updates that differ from the accepted one, and records the offences. It also compares each
+// doubtful update with the true result, for the metrics that say how well verification works.
 void VerifyUpdates::enter_doubtful(RoundState& round, const Decisions& decisions) {
   Recomputation recomputation{round, parts_.population, parts_.workload};
   MetricRow& metrics = round.record.metrics;
@@ -142,24 +207,29 @@ void VerifyUpdates::enter_doubtful(RoundState& round, const Decisions& decisions
     const bool agrees = range.accepted && agree(round, update, *range.accepted);
     if (!agrees) parts_.book.revise(round, update, {.outcome = WorkOutcome::rejected});
     note_offence(round, range, update);
+
     if (!recomputation.is_wrong(update)) {
       if (range.is_checked && !agrees) metrics.add(kRightRejected, 1);
       continue;
     }
     metrics.add(kWrongResults, 1);
     if (!agrees) metrics.add(kWrongCaught, 1);
-    if (range.accepted != update) continue;
-    metrics.add(kAcceptedWrong, 1);
-    verified_.wrong_shards += static_cast<double>(round.plan.shards[update].count);
+    if (range.accepted == update) {
+      metrics.add(kAcceptedWrong, 1);
+      verified_.wrong_shards += static_cast<double>(round.plan.shards[update].count);
+    }
   }
 }
 
+// Ends the round's verification: enters the decisions about all ranges, and keeps only the accepted updates.
 void VerifyUpdates::finish(RoundState& round) {
+  // List the decisions in parallel, and join them in the order of the ranges.
   std::vector<Decisions> of_blocks(index_block_count(ranges_.size()));
   run_index_blocks(runner_, ranges_.size(),
                    [&](IndexBlock block) { of_blocks[block.number] = decisions_of(round, block.first, block.end); });
   std::vector<std::uint32_t> accepted;
-  std::vector<MinerIndex> passed, failed;
+  std::vector<MinerIndex> passed;
+  std::vector<MinerIndex> failed;
   accepted.reserve(ranges_.size());
   for (const Decisions& decisions : of_blocks) {
     enter_doubtful(round, decisions);
@@ -172,30 +242,29 @@ void VerifyUpdates::finish(RoundState& round) {
   MetricRow& metrics = round.record.metrics;
   metrics.set(kAcceptedResults, accepted_.size());
   for (const MinerIndex miner : failed) ++failed_checks_[miner];
+
+  // With pieces, a miner has many checks in a round. Replace their outcomes by one outcome for each miner.
   if (parts_.setup.protocol.pieces) {
     const VoteTally votes{parts_, round, ranges_};
     votes.weigh(round.offences);
     votes.list_outcomes(passed, failed);
   }
-  // The count of a miner that has failed any check in this round starts again at 0.
-  for (const MinerIndex miner : passed) ++round.checks_passed[miner];
-  for (const MinerIndex miner : failed) round.checks_passed[miner] = 0;
-  for (const MinerIndex miner : passed)
-    if (parts_.speeds && round.checks_passed[miner] > 0) parts_.speeds->confirm(miner);
-  if (parts_.reputations) {
-    sort_indices(passed, runner_);
-    sort_indices(failed, runner_);
-    parts_.reputations->observe(passed, failed);
-    round.new_identities = parts_.reputations->new_identities();
-  }
+  enter_outcomes_of_checks(parts_, round, passed, failed, runner_);
   std::ranges::stable_sort(round.offences, {}, &RoundOffence::holder);
-  round.one_update_per_miner = round.one_update_per_miner && (accepted_.empty() || accepted_.back() < ranges_.size());
-  if (parts_.setup.protocol.is_asynchronous())
+
+  // The original updates come first in the plan. If a later copy is accepted, its miner may have several updates.
+  const bool has_accepted_copy = !accepted_.empty() && accepted_.back() >= ranges_.size();
+  if (has_accepted_copy) round.one_update_per_miner = false;
+
+  // Keep the accepted updates, and count the shards of the other ranges as lost.
+  if (parts_.setup.protocol.is_asynchronous()) {
     for (const RangeToVerify& range : ranges_)
       if (!range.accepted) parts_.book.lost_work().lose(round.plan.shards[range.updates.front()]);
+  }
   keep_updates(round.plan, round.updates, accepted_);
   verified_.accepted_shards += static_cast<double>(round.plan.shard_count());
   metrics.add(kLostShards, shards_to_verify_ - round.plan.shard_count());
+  // This cause is reported only if no update is left in the end.
   if (!ranges_.empty()) round.why_no_update = "verification accepted no update";
 }
 

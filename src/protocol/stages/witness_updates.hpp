@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Enters the hash of each update in the recording of a stress test, so that a difference has a miner.
+/// Enters the hash of each update in the recording of a stress test, so that a replay can name the miner whose update
+/// differs.
 #pragma once
 
 #include "stakemine/core/digest.hpp"
@@ -17,10 +18,16 @@ class WitnessUpdates final : public RoundStage {
   [[nodiscard]] std::string_view name() const override { return "witness_updates"; }
   std::optional<Request> begin(RoundState& round, engine::Context& /*context*/) override {
     using Kind = Recording::Kind;
-    for (std::size_t update = 0; update < round.plan.size() && round.updates.rows().columns > 0; ++update)
+    for (std::size_t update = 0; update < round.plan.size(); ++update) {
+      const bool has_numbers = round.updates.rows().columns > 0;
+      if (!has_numbers) break;
       recording_.witness({Kind::update, round.plan.miner[update], hash_numbers(round.updates.row(update))});
+    }
+
+    // Record whether this round is the last. A replay gets the recorded answer instead.
     const bool has_enough = recording_.has_enough && recording_.has_enough();
-    if (recording_.decide({Kind::last, round.number, has_enough ? 1U : 0U}) != 0) round.ends_run = true;
+    const bool is_last_round = recording_.decide({Kind::last, round.number, has_enough ? 1U : 0U}) != 0;
+    if (is_last_round) round.ends_run = true;
     return std::nullopt;
   }
 
