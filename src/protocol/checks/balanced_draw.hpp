@@ -32,45 +32,53 @@ class BalancedDraw {
   /// \param shards must be one of the batch's sizes.
   [[nodiscard]] std::optional<std::uint32_t> draw(std::uint64_t shards, std::span<const std::uint32_t> excluded,
                                                   KeyedRandom& random);
+  /// Removes the loads of the batch from all miners.
   void end_batch();
 
  private:
   struct MinerState {
-    std::uint64_t stake = 0, load = 0;
-    std::size_t group = 0, place = 0;  // in that group
+    std::uint64_t stake = 0;
+    std::uint64_t load = 0;  // the shards that it has got in this batch
+    std::size_t group = 0;
+    std::size_t slot = 0;  // its index in that group
     bool is_available = false;
   };
   // Miners are grouped by their spare capacity. Group 0 has the miners without a copy. The miners of group k can still
-  // take a copy of the k-th largest size, but no larger one.
+  // take a copy of the k-th largest size, but no larger one. The miners of the last group have room for no copy.
   struct Group {
     WeightTree stakes;
     std::vector<std::uint32_t> miners;  // also those that have moved on, with the stake 0
   };
   struct Search {
-    double shards = 0;
+    double shards = 0;  // of the copy
     std::span<const std::uint32_t> excluded;
     std::optional<std::uint32_t> best{};
     double least = HUGE_VAL;  // shards per stake, with the copy
   };
 
+  /// Returns the group for a miner that has a load, and room for this many further shards.
   [[nodiscard]] std::size_t group_with_room(std::uint64_t shards) const;
+  /// Sets the weight with which the miner is drawn. An unavailable miner always has the weight 0.
   void set_drawn_stake(const MinerState& miner, std::uint64_t stake);
   /// Writes the miner's current stake to its group, and its load to `loads_`.
   void update(std::uint32_t index);
+  /// Gives the miner further shards, and moves it to the group for the room that it has left.
   void add_load(std::uint32_t index, std::uint64_t shards);
   [[nodiscard]] double least_load_with(std::size_t node, double shards) const;
   void find_least_loaded(std::size_t node, Search& search) const;
 
   std::vector<MinerState> miners_;
   std::vector<Group> groups_;
-  WeightTree of_groups_{1};
-  std::size_t leaves_;
-  std::vector<double> loads_;  // a binary tree with the root at 1: the fewest shards per stake below each node
+  WeightTree group_stakes_{1};  // [groups] the total stake of each
+  std::size_t leaves_;          // of `loads_`; a power of two
+  // A binary tree with the fewest shards per stake below each node. The root is node 1, the children of node n are 2n
+  // and 2n + 1, and miner i is the leaf `leaves_` + i.
+  std::vector<double> loads_;
 
   // These members describe the current batch.
-  std::vector<std::uint64_t> sizes_;  // distinct and falling
-  std::vector<std::uint32_t> loaded_;
-  double shards_per_stake_ = 0;
+  std::vector<std::uint64_t> sizes_;   // distinct and falling
+  std::vector<std::uint32_t> loaded_;  // the miners that have a copy
+  double shards_per_stake_ = 0;        // A miner's share of the batch is its stake times this.
 };
 
 }  // namespace stakemine::protocol

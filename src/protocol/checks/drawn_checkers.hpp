@@ -35,18 +35,24 @@ class DrawnCheckers final : public CheckerChoice {
 
     void add(double weight) {
       weights.push_back(weight);
-      ends.push_back(total += weight);
+      total += weight;
+      ends.push_back(total);
     }
   };
 
-  /// Draws a candidate by weight. With `least` set to `free`, it must be free; with `busy`, it may be busy or free.
+  /// Draws by weight a candidate that is not a holder. With `least` set to `free`, it must be free; with `busy`, it may
+  /// be busy or free.
   [[nodiscard]] std::optional<std::uint32_t> draw(const Pool& pool, const ShardHolders& holders, State least);
+  /// Returns the checkers that take turns for this many copies, or an empty list if each copy's checker is drawn.
+  [[nodiscard]] std::vector<std::uint32_t> checkers_in_turn(std::size_t copies) const;
 
   CheckerDraw how_;
   KeyedRandom random_;
-  Pool checkers_, reserve_;
-  std::vector<State> states_;
-  double free_weight_ = 0, available_weight_ = 0;
+  Pool checkers_;
+  Pool reserve_;
+  std::vector<State> states_;    // [candidates]
+  double free_weight_ = 0;       // of the regular checkers that are free
+  double available_weight_ = 0;  // of those that are free or busy
 };
 
 }  // namespace stakemine::protocol

@@ -27,20 +27,26 @@ std::vector<std::size_t> OverlapVerification::find_wrong(std::span<const SentUpd
   if (updates.empty()) return wrong;
   // For each position, the earlier updates that are not zero there.
   std::vector<std::vector<std::uint32_t>> earlier_at(updates.front().values.size());
-  std::vector<std::uint32_t> positions(updates.size()), common;
+  std::vector<std::uint32_t> nonzero_count(updates.size());
+  std::vector<std::uint32_t> common_count;  // [earlier updates]
   for (std::uint32_t update = 0; update < updates.size(); ++update) {
     interruption_point();
-    common.assign(update, 0);
+
+    // Count this update's non-zero positions, and how many of them it has in common with each earlier update.
+    common_count.assign(update, 0);
     for (std::size_t position = 0; position < earlier_at.size(); ++position) {
       if (updates[update].values[position] == 0) continue;
-      ++positions[update];
-      for (const std::uint32_t earlier : earlier_at[position]) ++common[earlier];
+      ++nonzero_count[update];
+      for (const std::uint32_t earlier : earlier_at[position]) ++common_count[earlier];
       earlier_at[position].push_back(update);
     }
+
+    // The update is wrong if it overlaps too much with an earlier update of another miner.
     for (std::uint32_t earlier = 0; earlier < update; ++earlier) {
-      if (common[earlier] == 0 || updates[earlier].miner == updates[update].miner) continue;
-      const double larger = std::max(positions[earlier], positions[update]);
-      if (common[earlier] / larger < options_.threshold) continue;
+      if (common_count[earlier] == 0 || updates[earlier].miner == updates[update].miner) continue;
+      const double larger_count = std::max(nonzero_count[earlier], nonzero_count[update]);
+      const double overlap = common_count[earlier] / larger_count;
+      if (overlap < options_.threshold) continue;
       wrong.push_back(update);
       break;
     }

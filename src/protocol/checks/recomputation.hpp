@@ -23,11 +23,13 @@ namespace stakemine::protocol {
 
 /// Whether two dishonest miners would send equal and valid updates for the same shards.
 [[nodiscard]] inline bool forge_alike(const Population& population, MinerIndex a, MinerIndex b) {
-  const PopulationGroup &first = population.groups[population.group[a]],
-                        &second = population.groups[population.group[b]];
-  if (!first.forgery.is_valid || (first.forgery.differs_by_miner && a != b)) return false;
-  return first.forgery.fingerprint == second.forgery.fingerprint &&
-         (first.forgery.fingerprint != 0 || first.behavior_name == second.behavior_name);
+  const PopulationGroup& first = population.groups[population.group[a]];
+  const PopulationGroup& second = population.groups[population.group[b]];
+  if (!first.forgery.is_valid) return false;
+  if (first.forgery.differs_by_miner && a != b) return false;
+  if (first.forgery.fingerprint != second.forgery.fingerprint) return false;
+  const bool has_fingerprint = first.forgery.fingerprint != 0;
+  return has_fingerprint || first.behavior_name == second.behavior_name;
 }
 
 /// Compares the updates of a plan bit by bit. An invalid update agrees with no other. If the task's updates have no
@@ -42,13 +44,16 @@ class UpdateComparison {
 
   [[nodiscard]] bool agree(std::size_t a, std::size_t b) const {
     if (a == b) return true;
-    if (!updates_.row(a).empty()) return equal_bits(updates_.row(a), updates_.row(b)) && is_valid(a);
+    const bool has_numbers = !updates_.row(a).empty();
+    if (has_numbers) return equal_bits(updates_.row(a), updates_.row(b)) && is_valid(a);
     if (is_honest(a) || is_honest(b)) return is_honest(a) && is_honest(b);
     return forge_alike(population_, plan_.miner[a], plan_.miner[b]);
   }
   [[nodiscard]] bool is_valid(std::size_t update) const {
     if (!updates_.row(update).empty()) return is_valid_update(updates_.row(update));
-    return is_honest(update) || population_.groups[population_.group[plan_.miner[update]]].forgery.is_valid;
+    if (is_honest(update)) return true;
+    const PopulationGroup& group = population_.groups[population_.group[plan_.miner[update]]];
+    return group.forgery.is_valid;
   }
   [[nodiscard]] bool is_honest(std::size_t update) const {
     const MinerIndex miner = plan_.miner[update];
@@ -69,11 +74,14 @@ class Recomputation {
   Recomputation(const RoundState& round, const Population& population, const Workload& workload)
       : round_(round), population_(population), workload_(workload), result_(workload.update_size()) {}
 
+  /// Whether the update is correct.
   [[nodiscard]] bool confirms(std::size_t update) {
     if (result_.empty() || !workload_.can_recompute()) return UpdateComparison{round_, population_}.is_honest(update);
-    // Only honest miners keep a residual for error feedback. An audit fetches it, and so would get the same update.
+    // With error feedback, confirm an honest miner's update without computing it. Only honest miners keep a residual.
+    // An audit fetches that residual, and so would get the same update.
     if (workload_.compute_has_effects() && population_.behavior(round_.plan.miner[update]).is_honest()) return true;
-    if (round_.true_updates.rows > 0) return equal_bits(round_.true_updates.row(update), round_.updates.row(update));
+    const bool knows_true_updates = round_.true_updates.rows > 0;
+    if (knows_true_updates) return equal_bits(round_.true_updates.row(update), round_.updates.row(update));
     workload_.recompute(round_.plan.miner[update], round_.plan.shards[update], result_);
     return equal_bits(result_, round_.updates.row(update));
   }

@@ -18,7 +18,7 @@ VoteTally::VoteTally(const RunParts& parts, const RoundState& round, std::span<c
 
 std::vector<VoteTally::Votes> VoteTally::count(const WorkPlan& plan, const UpdateComparison& comparison,
                                                std::span<const RangeToVerify> ranges) const {
-  std::vector<Votes> all(votes_.size());
+  std::vector<Votes> of_miners(votes_.size());
   for (const RangeToVerify& range : ranges) {
     if (!range.is_checked) continue;
     const auto has_won = [&](std::size_t update) {
@@ -27,30 +27,36 @@ std::vector<VoteTally::Votes> VoteTally::count(const WorkPlan& plan, const Updat
     const auto is_suspect_winner = [&](std::size_t update) {
       return votes_[plan.miner[update]].is_suspect() && has_won(update);
     };
+
+    // A range that no vote has decided proves its losers wrong. A vote counts only if no suspect has won it.
     const bool is_proof = range.is_audited || !range.accepted;
     const bool counts = is_proof || std::ranges::none_of(range.updates, is_suspect_winner);
-    const std::uint64_t shards = counts ? plan.shards[range.updates.front()].count : 0;
+    const std::uint64_t counted_shards = counts ? plan.shards[range.updates.front()].count : 0;
+
     for (const std::size_t update : range.updates) {
-      Votes& own = all[plan.miner[update]];
-      own.shards += shards;
+      Votes& votes = of_miners[plan.miner[update]];
+      votes.shards += counted_shards;
       if (has_won(update)) continue;
-      own.outvoted += shards;
-      own.is_proven_wrong |= is_proof || !comparison.is_valid(update);
+      votes.outvoted += counted_shards;
+      votes.is_proven_wrong |= is_proof || !comparison.is_valid(update);
     }
   }
-  return all;
+  return of_miners;
 }
 
 double VoteTally::share_of(MinerIndex miner) const {
-  const Votes& own = votes_[miner];
-  if (own.is_proven_wrong) return 1;
-  return own.outvoted == 0 ? 0 : static_cast<double>(own.outvoted) / static_cast<double>(own.shards);
+  const Votes& votes = votes_[miner];
+  if (votes.is_proven_wrong) return 1;
+  if (votes.outvoted == 0) return 0;
+  return static_cast<double>(votes.outvoted) / static_cast<double>(votes.shards);
 }
 
 bool VoteTally::fails(MinerIndex miner) const {
-  constexpr std::uint64_t kOutcomeNode = std::uint64_t{1} << 36U;  // No miner's own draws use these keys.
-  const double share = share_of(miner);
-  return share > 0 && KeyedRandom{seed_, Purpose::allocation_order, kOutcomeNode + miner, round_}.uniform() < share;
+  const double outvoted_share = share_of(miner);
+  if (outvoted_share == 0) return false;
+  constexpr std::uint64_t kKeyOffset = std::uint64_t{1} << 36U;  // No miner's own draws use these keys.
+  KeyedRandom random{seed_, Purpose::allocation_order, kKeyOffset + miner, round_};
+  return random.uniform() < outvoted_share;
 }
 
 void VoteTally::weigh(std::vector<RoundOffence>& offences) const {
@@ -65,8 +71,15 @@ void VoteTally::weigh(std::vector<RoundOffence>& offences) const {
 void VoteTally::list_outcomes(std::vector<MinerIndex>& passed, std::vector<MinerIndex>& failed) const {
   passed.clear();
   failed.clear();
-  for (MinerIndex miner = 0; miner < votes_.size(); ++miner)
-    if (votes_[miner].shards > 0 || votes_[miner].is_proven_wrong) (fails(miner) ? failed : passed).push_back(miner);
+  for (MinerIndex miner = 0; miner < votes_.size(); ++miner) {
+    const bool has_outcome = votes_[miner].shards > 0 || votes_[miner].is_proven_wrong;
+    if (!has_outcome) continue;
+    if (fails(miner)) {
+      failed.push_back(miner);
+    } else {
+      passed.push_back(miner);
+    }
+  }
 }
 
 }  // namespace stakemine::protocol

@@ -29,7 +29,8 @@ class VoteTally {
 
  private:
   struct Votes {
-    std::uint64_t shards = 0, outvoted = 0;
+    std::uint64_t shards = 0;      // of the miner's votes that count
+    std::uint64_t outvoted = 0;    // those of the shards on which it has lost
     bool is_proven_wrong = false;  // by an audit, or by an invalid update
 
     [[nodiscard]] bool is_suspect() const { return 2 * outvoted > shards; }
@@ -38,6 +39,7 @@ class VoteTally {
   /// Returns the votes of each miner, but leaves out those that a suspect in `votes_` has won.
   [[nodiscard]] std::vector<Votes> count(const WorkPlan& plan, const UpdateComparison& comparison,
                                          std::span<const RangeToVerify> ranges) const;
+  /// Returns the share of the miner's checked shards that were outvoted, or 1 if the miner is proven wrong.
   [[nodiscard]] double share_of(MinerIndex miner) const;
   /// Draws whether the miner fails, with its outvoted share as the probability. This one draw decides all penalties
   /// that cannot be applied in part, such as jail.
