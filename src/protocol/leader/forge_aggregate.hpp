@@ -15,6 +15,7 @@ inline bool forge_aggregate(const adversary::Behavior& attack, adversary::Sender
                             std::span<const double> last_aggregate, std::vector<double>& aggregate) {
   const std::vector<double> honest = aggregate;
   const double weight = 1;
+  // No aggregation rule follows, so an attack that tries the rule gets back what it has sent.
   const auto unchanged = [](std::span<const double> sent) {
     return std::optional{std::vector<double>(sent.begin(), sent.end())};
   };

@@ -11,7 +11,9 @@ std::optional<Request> LedStage::begin(RoundState& round, engine::Context& conte
 }
 
 std::optional<Duration> LedStage::respond(RoundState& round, std::size_t target, VirtualTime now) {
-  if (now >= leadership_.round.fails && round.request.timeout && engine::requests_travel(round.request.travelling))
+  // A node does not get a message after the leader has failed. Drop the message only if a timeout ends the request.
+  const bool has_leader_failed = now >= leadership_.round.fails;
+  if (has_leader_failed && round.request.timeout && engine::requests_travel(round.request.travelling))
     return std::nullopt;
   return stage_->respond(round, target, now);
 }
@@ -20,9 +22,13 @@ std::optional<Request> LedStage::on_responses(RoundState& round, const engine::R
                                               engine::Context& context) {
   engine::Responses seen = responses;
   if (!leadership_.round.has_leader_at(context.now())) {
+    // Hide from the stage the responses that have arrived since the leader failed.
     arrivals_.assign(responses.arrivals.begin(), responses.arrivals.end());
-    for (VirtualTime& arrival : arrivals_)
-      if (arrival >= leadership_.round.fails && std::exchange(arrival, kNever) != kNever) --seen.count;
+    for (VirtualTime& arrival : arrivals_) {
+      if (arrival == kNever || arrival < leadership_.round.fails) continue;
+      arrival = kNever;
+      --seen.count;
+    }
     seen.arrivals = arrivals_;
   }
   return pass_on(stage_->on_responses(round, seen, context), round, context);
@@ -32,22 +38,28 @@ std::optional<Request> LedStage::pass_on(std::optional<Request> request, RoundSt
   const VirtualTime now = context.now();
   if (!leadership_.round.has_leader_at(now)) return end_without_leader(request, round, context);
   const bool waits = request && (request->timeout || !request->targets.empty());
-  if (waits && leadership_.given_up_at() != kNever)
-    request->timeout = std::min(request->timeout.value_or(Duration::max()), leadership_.given_up_at() - now);
+  if (waits && leadership_.given_up_at() != kNever) {
+    const Duration until_given_up = leadership_.given_up_at() - now;
+    request->timeout = std::min(request->timeout.value_or(Duration::max()), until_given_up);
+  }
   return request;
 }
 
-// A failed leader sends nothing and spends no time, so its requests end at once. A stage that sets its timer again
-// waits for something else, such as the return of a miner.
 std::optional<Request> LedStage::end_without_leader(std::optional<Request> request, RoundState& round,
                                                     engine::Context& context) {
   bool has_skipped_timer = false;
   while (request) {
-    if (request->targets.empty() && request->conversation == nullptr && std::exchange(has_skipped_timer, true)) break;
+    // Skip only one timer. A stage that sets its timer again waits for something else, such as the return of a miner.
+    const bool is_timer = request->targets.empty() && request->conversation == nullptr;
+    if (is_timer && has_skipped_timer) break;
+    if (is_timer) has_skipped_timer = true;
+
+    // End the request at once, because a failed leader sends nothing and spends no time.
     round.request = *request;
     round.request_sent = context.now();
     arrivals_.assign(request->targets.size(), kNever);
-    request = stage_->on_responses(round, {.tag = request->tag, .arrivals = arrivals_}, context);
+    const engine::Responses no_responses{.tag = request->tag, .arrivals = arrivals_};
+    request = stage_->on_responses(round, no_responses, context);
   }
   return request;
 }

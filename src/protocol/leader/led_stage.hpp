@@ -27,7 +27,10 @@ class LedStage final : public RoundStage {
   void report(const RoundState& round, RunOutcome& outcome) const override { stage_->report(round, outcome); }
 
  private:
+  /// Returns the wrapped stage's request, with a timeout that ends at the latest when the nodes give the leader up.
   std::optional<Request> pass_on(std::optional<Request> request, RoundState& round, engine::Context& context);
+  /// Ends the wrapped stage's requests without any response, because the leader has failed. Returns a request that
+  /// must still be waited for, or nothing if the stage is complete.
   std::optional<Request> end_without_leader(std::optional<Request> request, RoundState& round,
                                             engine::Context& context);
 

@@ -12,41 +12,36 @@
 namespace stakemine::protocol {
 
 Request ValidatorTransfer::begin(std::vector<Delivery> deliveries, VirtualTime now, IsEnough is_enough) {
-  static constexpr std::uint64_t kNoResponse[] = {0};
-  constexpr std::uint64_t kTransferTag =
-      kVoteTag | (kVoteTag >> 1);  // Votes keep the faults that they have without leaders.
-  const std::uint64_t tag = kTransferTag | ++leadership_.transfers;
+  // Give transfers their own range of tags. A tag determines the faults of its request, so the votes then keep the
+  // faults that they have without leaders.
+  constexpr std::uint64_t kTransferTag = kVoteTag | (kVoteTag >> 1);
+  ++leadership_.transfers;
+  const std::uint64_t tag = kTransferTag | leadership_.transfers;
+
   deliveries_ = std::move(deliveries);
   is_enough_ = std::move(is_enough);
   sent_ = now;
   targets_.clear();
   bytes_.clear();
   awaited_ = 0;
-  first_break_ = leader_is_cut_ = kNever;
+  first_break_ = kNever;
+  leader_is_cut_ = kNever;
+
+  // Find the next time at which the leader is cut off from the hub.
   network::MessageFaults* const messages = parts_.setup.messages;
   if (messages != nullptr && leadership_.round.leader) {
     const network::MessageEnd leader = messages->end_of(parts_.population.size() + *leadership_.round.leader);
-    if (const VirtualTime cut = messages->first_cut({.one = leader, .other = {}}, now).time; cut > now)
-      leader_is_cut_ = cut;
+    const VirtualTime cut = messages->first_cut({.one = leader, .other = {}}, now).time;
+    if (cut > now) leader_is_cut_ = cut;
   }
+
   for (Delivery& delivery : deliveries_) {
-    const std::uint32_t node = parts_.population.size() + delivery.validator;
-    targets_.push_back(actor_of(node));
+    targets_.push_back(actor_of(parts_.population.size() + delivery.validator));
     bytes_.push_back(delivery.bytes);
-    delivery.is_done = delivery.has_responded = false;
-    delivery.responds = kNever;
-    delivery.carried_bytes = 0;
-    delivery.is_lost =
-        parts_.faults.carry(node, network::Direction::to_node, tag, now, {}) > later(now, leadership_.timeout);
-    delivery.is_down = parts_.faults.fails_at(node, now) <= now;
-    if (!delivery.is_awaited()) continue;
-    ++awaited_;
-    if (messages == nullptr) continue;
-    // A cut that the first attempts meet has ended when the last one is sent.
-    const VirtualTime leaves = parts_.faults.carry(node, network::Direction::to_node, tag, now, {});
-    delivery.breaks = messages->first_cut(messages->hop_of(node), leaves).time;
-    first_break_ = std::min(first_break_, delivery.breaks);
+    look_up_faults(delivery, tag, now);
+    if (delivery.is_awaited()) ++awaited_;
   }
+  static constexpr std::uint64_t kNoResponse[] = {0};
   return {.targets = targets_,
           .bytes = bytes_,
           .response_bytes = kNoResponse,
@@ -57,46 +52,97 @@ Request ValidatorTransfer::begin(std::vector<Delivery> deliveries, VirtualTime n
           .waits_for = WaitKind::votes};
 }
 
+void ValidatorTransfer::look_up_faults(Delivery& delivery, std::uint64_t tag, VirtualTime now) {
+  delivery.is_done = false;
+  delivery.has_responded = false;
+  delivery.responds = kNever;
+  delivery.carried_bytes = 0;
+
+  // The message counts as lost if the faults alone delay it by more than the timeout.
+  const std::uint32_t node = parts_.population.size() + delivery.validator;
+  const auto last_attempt = [&] { return parts_.faults.carry(node, network::Direction::to_node, tag, now, {}); };
+  delivery.is_lost = last_attempt() > later(now, leadership_.timeout);
+  delivery.is_down = parts_.faults.fails_at(node, now) <= now;
+
+  // Find the first cut after the last attempt to send the message. A cut that earlier attempts meet has ended by then.
+  network::MessageFaults* const messages = parts_.setup.messages;
+  if (!delivery.is_awaited() || messages == nullptr) return;
+  const VirtualTime leaves = last_attempt();
+  delivery.breaks = messages->first_cut(messages->hop_of(node), leaves).time;
+  first_break_ = std::min(first_break_, delivery.breaks);
+}
+
 bool ValidatorTransfer::is_met_by(std::uint64_t index) {
   Delivery& delivery = deliveries_[index];
   delivery.has_responded = true;
-  if ((delivery.is_awaited() && --awaited_ == 0) || (delivery.is_done && is_enough_ && is_enough_(delivery)))
-    return true;
-  const auto is_given_up = [&](VirtualTime breaks) { return later(breaks, leadership_.timeout) <= delivery.responds; };
-  return is_given_up(first_break_) && std::ranges::all_of(deliveries_, [&](const Delivery& other) {
-           return !other.is_awaited() || other.has_responded || is_given_up(other.breaks);
-         });
+  if (delivery.is_awaited()) {
+    --awaited_;
+    if (awaited_ == 0) return true;
+  }
+  if (delivery.is_done && is_enough_) {
+    const bool ends_early = is_enough_(delivery);
+    if (ends_early) return true;
+  }
+
+  // The request is also complete if all transfers that it still waits for were cut at least a timeout ago.
+  const VirtualTime now = delivery.responds;
+  const auto is_given_up = [&](VirtualTime breaks) { return later(breaks, leadership_.timeout) <= now; };
+  if (!is_given_up(first_break_)) return false;
+  return std::ranges::all_of(deliveries_, [&](const Delivery& other) {
+    const bool is_outstanding = other.is_awaited() && !other.has_responded;
+    return !is_outstanding || is_given_up(other.breaks);
+  });
 }
 
-// Transfers that share links end no later than they would one after another.
 VirtualTime ValidatorTransfer::last_break() const {
   if (first_break_ == kNever) return kNever;
   const network::Network* const links = parts_.setup.links ? parts_.setup.links() : nullptr;
-  VirtualTime all_done = sent_, last = sent_;
+
+  // Compute two upper bounds. `serial_end` is when all deliveries would be done or cut if they ran one after another.
+  // Transfers that share links end no later than that. `last_cut` is the latest cut of an awaited delivery, plus the
+  // time for its work.
+  VirtualTime serial_end = sent_;
+  VirtualTime last_cut = sent_;
   for (const Delivery& delivery : deliveries_) {
-    const std::uint32_t node = parts_.population.size() + delivery.validator;
-    const network::Transfer transfer{.bytes = delivery.bytes, .node = node, .direction = network::Direction::to_node};
-    const double own_s = parts_.population.latency_s[node] +
-                         own_link_s(parts_.population, parts_.setup.tcp, node, {static_cast<double>(delivery.bytes)});
-    const Duration alone =
-        (links != nullptr ? links->time_alone(transfer) : std::nullopt).value_or(duration_from_seconds(own_s));
-    all_done = later(all_done, std::min(alone, delivery.breaks - sent_) + delivery.work);
-    if (delivery.is_awaited()) last = std::max(last, later(delivery.breaks, delivery.work));
+    const Duration alone = time_alone(delivery, links);
+    const Duration until_cut = delivery.breaks - sent_;
+    serial_end = later(serial_end, std::min(alone, until_cut) + delivery.work);
+    if (delivery.is_awaited()) last_cut = std::max(last_cut, later(delivery.breaks, delivery.work));
   }
-  return std::min(last, std::max(first_break_, all_done));
+
+  // Return the earlier bound, but no time before the first cut.
+  return std::min(last_cut, std::max(first_break_, serial_end));
+}
+
+Duration ValidatorTransfer::time_alone(const Delivery& delivery, const network::Network* links) const {
+  const std::uint32_t node = parts_.population.size() + delivery.validator;
+  if (links != nullptr) {
+    const network::Transfer transfer{.bytes = delivery.bytes, .node = node, .direction = network::Direction::to_node};
+    const std::optional<Duration> in_network = links->time_alone(transfer);
+    if (in_network) return *in_network;
+  }
+
+  // The network model gives no time, so count only the validator's link.
+  const auto bytes = static_cast<double>(delivery.bytes);
+  const double transmission_s = own_link_s(parts_.population, parts_.setup.tcp, node, {bytes});
+  return duration_from_seconds(parts_.population.latency_s[node] + transmission_s);
 }
 
 std::optional<Duration> ValidatorTransfer::time_limit() const {
   if (awaited_ == 0) return leadership_.timeout;
   if (parts_.setup.messages == nullptr) return std::nullopt;
+
   // A transfer also counts as broken if it is slower than any real link, so that no fault can block the run.
-  constexpr double kLeastBytesPerSecond = 10, kLongestS = 1e8;
+  constexpr double kLeastBytesPerSecond = 10;
+  constexpr double kLongestS = 1e8;
   double longest_s = 2 * seconds(leadership_.timeout);
   for (const Delivery& delivery : deliveries_)
     longest_s += static_cast<double>(delivery.bytes) / kLeastBytesPerSecond + seconds(delivery.work);
-  const VirtualTime breaks =
-      std::min({leadership_.round.fails, parts_.setup.messages->hub_fails_at(sent_), last_break(),
-                later(sent_, duration_from_seconds(std::min(longest_s, kLongestS)))});
+  const VirtualTime too_slow = later(sent_, duration_from_seconds(std::min(longest_s, kLongestS)));
+
+  // Give up one timeout after the first event that breaks all transfers that are left.
+  const VirtualTime hub_fails = parts_.setup.messages->hub_fails_at(sent_);
+  const VirtualTime breaks = std::min({leadership_.round.fails, hub_fails, last_break(), too_slow});
   return later(breaks, leadership_.timeout) - sent_;
 }
 
@@ -104,21 +150,32 @@ std::optional<Duration> ValidatorTransfer::time_limit() const {
 Duration ValidatorTransfer::respond(std::size_t target, VirtualTime now) {
   Delivery& delivery = deliveries_[target];
   const WorkTimes times = parts_.faults.work(miner_of(targets_[target]), sent_, now, delivery.work);
-  delivery.is_done = now < leadership_.round.fails && now <= leader_is_cut_ &&
-                     times.done < later(later(now, delivery.work), leadership_.timeout);
+
+  // The delivery is done if the leader could send all of it, and outages delay the work by less than the timeout.
+  const bool was_sent_in_full = now < leadership_.round.fails && now <= leader_is_cut_;
+  const VirtualTime done_without_outages = later(now, delivery.work);
+  delivery.is_done = was_sent_in_full && times.done < later(done_without_outages, leadership_.timeout);
   delivery.responds = delivery.is_done ? times.done : now;
   return delivery.responds - now;
 }
 
 std::span<const ValidatorTransfer::Delivery> ValidatorTransfer::end(const engine::Responses& responses,
                                                                     VirtualTime now) {
+  // Count the sizes of all messages, minus what the end of the request has left unsent.
   double sent_bytes = -responses.cut.unsent_bytes;
   for (std::size_t target = 0; target < deliveries_.size(); ++target) {
     Delivery& delivery = deliveries_[target];
     const bool has_arrived = responses.arrivals[target] != kNever;
-    if (!has_arrived && delivery.is_awaited() && target < responses.cut.message_ends.size())
-      delivery.carried_bytes =
-          network::carried_share(sent_, responses.cut.message_ends[target], now) * static_cast<double>(delivery.bytes);
+
+    // If the request has ended during the transfer, note how much of the message the validator has got.
+    const bool was_interrupted = !has_arrived && delivery.is_awaited();
+    const bool knows_message_end = target < responses.cut.message_ends.size();
+    if (was_interrupted && knows_message_end) {
+      const double share = network::carried_share(sent_, responses.cut.message_ends[target], now);
+      delivery.carried_bytes = share * static_cast<double>(delivery.bytes);
+    }
+
+    // The message is lost if it has not arrived, or only after the leader was cut off, unless its validator is down.
     const bool was_cut = !delivery.is_done && delivery.responds > leader_is_cut_;
     delivery.is_lost = (!has_arrived || was_cut) && !delivery.is_down;
     if (!has_arrived) delivery.is_done = false;
@@ -134,8 +191,8 @@ bool ValidatorTransfer::is_up(std::uint32_t validator, VirtualTime now) const {
 
 std::uint64_t ValidatorTransfer::state_bytes() const {
   const Workload& workload = parts_.workload;
-  return std::max(workload.assignment_bytes({}), workload.uncompressed_update_bytes()) *
-         parts_.setup.exchange.fragments;
+  const std::uint64_t fragment_bytes = std::max(workload.assignment_bytes({}), workload.uncompressed_update_bytes());
+  return fragment_bytes * parts_.setup.exchange.fragments;
 }
 
 }  // namespace stakemine::protocol

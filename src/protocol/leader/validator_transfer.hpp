@@ -23,8 +23,8 @@ class ValidatorTransfer final : private engine::WaitCondition {
     bool brings_state = false;      ///< `bytes` include state_bytes()
     std::uint64_t check_bytes = 0;  ///< the last of `bytes`: the updates of a check
     bool is_check = false;
-    bool is_down = false;  ///< the validator had crashed or left when the message was sent
-    bool is_lost = false;
+    bool is_down = false;           ///< the validator had crashed or left when the message was sent
+    bool is_lost = false;           ///< the message does not reach the validator in time
     bool is_done = false;           ///< valid after end(), like the next one
     double carried_bytes = 0;       ///< of a message that the end of the wait has cut off
     VirtualTime breaks = kNever;    ///< when the validator is first cut off
@@ -42,7 +42,10 @@ class ValidatorTransfer final : private engine::WaitCondition {
 
   /// \param deliveries at least one, ascending by validator.
   [[nodiscard]] Request begin(std::vector<Delivery> deliveries, VirtualTime now, IsEnough is_enough = {});
+  /// The validator's side: its message arrives `now`. Returns the time until the delivery has ended.
   [[nodiscard]] Duration respond(std::size_t target, VirtualTime now);
+  /// Call it when the request has ended. Counts the bytes that were sent, and returns the deliveries with their
+  /// outcomes.
   [[nodiscard]] std::span<const Delivery> end(const engine::Responses& responses, VirtualTime now);
 
   /// Whether the validator is neither down nor cut off.
@@ -51,17 +54,23 @@ class ValidatorTransfer final : private engine::WaitCondition {
   [[nodiscard]] std::uint64_t state_bytes() const;
 
  private:
+  /// Resets the delivery's outcome, and looks up the faults that it will meet if it is sent `now`.
+  void look_up_faults(Delivery& delivery, std::uint64_t tag, VirtualTime now);
+  /// Notes the response of delivery `index`. Returns whether the request is complete with it.
   [[nodiscard]] bool is_met_by(std::uint64_t index) override;
+  /// Returns the request's timeout, or nothing if no fault can keep it from ending.
   [[nodiscard]] std::optional<Duration> time_limit() const;
   /// The time after which only transfers can be left that have been cut; kNever if none can be cut.
   [[nodiscard]] VirtualTime last_break() const;
+  /// Returns how long the delivery's message takes without other traffic. \param links may be null.
+  [[nodiscard]] Duration time_alone(const Delivery& delivery, const network::Network* links) const;
 
   RunParts& parts_;
   Leadership& leadership_;
   std::vector<Delivery> deliveries_;
   std::vector<engine::ActorId> targets_;
   std::vector<std::uint64_t> bytes_;
-  std::size_t awaited_ = 0;
+  std::size_t awaited_ = 0;  // the awaited deliveries that have not responded yet
   IsEnough is_enough_;
   VirtualTime sent_{};
   VirtualTime first_break_ = kNever;    // of the awaited deliveries
