@@ -19,20 +19,23 @@ namespace stakemine::protocol {
 inline void settle_control_variates(const RunParts& parts, const RoundState& round, std::span<const std::size_t> unused,
                                     ModelWorkload& model) {
   std::vector<MinerIndex> used;
-  std::vector<double> used_weights, all_weights;
+  std::vector<double> used_weights;
   for (std::size_t update = 0; update < round.plan.size(); ++update) {
     if (round.aggregate.result.empty() || std::ranges::binary_search(unused, update)) continue;
     used.push_back(round.plan.miner[update]);
     used_weights.push_back(round.plan.weight[update]);
   }
-  // An asynchronous miner has begun its next update before it could know.
+  // Let only these miners keep their new control variates. An asynchronous miner always keeps them, because it has
+  // begun its next update before it could know.
   if (!parts.setup.protocol.is_asynchronous()) model.confirm_control_variates(used);
 
+  // Tell the model which share of all miners' weight the aggregate contains.
   const std::span<const ShardRange> owned = model.shards_of_miners();
+  std::vector<double> all_weights;
   for (MinerIndex miner = 0; miner < owned.size(); ++miner)
     if (owned[miner].count > 0) all_weights.push_back(parts.assigner.weight_of(miner, owned[miner]));
   double weight = tree_sum(used_weights);
-  // A private sum is divided by its expected weight, so that it does not tell who took part.
+  // For a private sum, use the expected weight. The sum is divided by that, so that it does not tell who took part.
   if (parts.differential_privacy) weight = parts.differential_privacy->expected_weight(round.number).value_or(weight);
   if (weight > 0) model.set_participation(weight / std::max(weight, tree_sum(all_weights)));
 }

@@ -17,7 +17,7 @@ class GossipRule final : public aggregation::Aggregator {
  public:
   struct Setup {
     const aggregation::Aggregator* rule = nullptr;  ///< must outlive this
-    GossipModels* models = nullptr;                 ///< the same
+    GossipModels* models = nullptr;                 ///< must outlive this
     std::uint64_t seed = 0;
     bool makes_steps = false;  ///< false: the models stay, as when an attacker tries the rule
   };
@@ -27,9 +27,10 @@ class GossipRule final : public aggregation::Aggregator {
   struct Steps;
 
   void do_aggregate(const Checked& updates, aggregation::Memory& memory, aggregation::Aggregate& out) const override;
-  /// \param inputs the rows of the group's valid updates.
+  /// Applies the rule for one member. \param inputs the rows of the group's valid updates.
   [[nodiscard]] aggregation::Aggregate step_of(MinerIndex member, LocalRules& members, const Checked& updates,
                                                std::span<const std::size_t> inputs) const;
+  /// Computes the step of each member of the group, and adds it to `steps`.
   void add_group(std::span<const MinerIndex> group, LocalRules& members, const Checked& updates, Steps& steps) const;
 
   Setup setup_;

@@ -9,57 +9,69 @@ namespace stakemine::protocol {
 LocalRules::LocalRules(const aggregation::Aggregator& rule, const aggregation::Aggregator::Checked& all,
                        const aggregation::Memory& packed)
     : rule_(rule), all_(all) {
-  std::size_t at = 0;
-  const auto next = [&] { return packed.numbers.at(at++); };
-  while (at < packed.numbers.size()) {
-    NodeMemory& own = nodes_[static_cast<std::uint32_t>(next())];
-    for (auto senders = static_cast<std::size_t>(next()); senders > 0; --senders) {
-      const auto sender = static_cast<MinerIndex>(next());
-      own.number_of_sender[sender] = static_cast<MinerIndex>(next());
+  // Read the nodes' memories in the order in which pack() writes them.
+  std::size_t position = 0;
+  const auto read = [&] { return packed.numbers.at(position++); };
+  while (position < packed.numbers.size()) {
+    const auto node = static_cast<std::uint32_t>(read());
+    NodeMemory& state = nodes_[node];
+    const auto sender_count = static_cast<std::size_t>(read());
+    for (std::size_t i = 0; i < sender_count; ++i) {
+      const auto sender = static_cast<MinerIndex>(read());
+      state.number_of_sender[sender] = static_cast<MinerIndex>(read());
     }
-    own.memory.numbers.resize(static_cast<std::size_t>(next()));
-    std::ranges::generate(own.memory.numbers, next);
+    const auto memory_size = static_cast<std::size_t>(read());
+    state.memory.numbers.resize(memory_size);
+    std::ranges::generate(state.memory.numbers, read);
   }
 }
 
 aggregation::Memory LocalRules::pack() const {
   aggregation::Memory packed;
   const auto add = [&](auto number) { packed.numbers.push_back(static_cast<double>(number)); };
-  for (const auto& [node, own] : nodes_) {
+  for (const auto& [node, state] : nodes_) {
     add(node);
-    add(own.number_of_sender.size());
-    for (const auto& [sender, its_number] : own.number_of_sender) {
+    add(state.number_of_sender.size());
+    for (const auto& [sender, its_number] : state.number_of_sender) {
       add(sender);
       add(its_number);
     }
-    add(own.memory.numbers.size());
-    std::ranges::for_each(own.memory.numbers, add);
+    add(state.memory.numbers.size());
+    std::ranges::for_each(state.memory.numbers, add);
   }
   return packed;
 }
 
 aggregation::Aggregate LocalRules::apply(std::uint32_t node, aggregation::Updates part) {
-  part.hostile.share = std::min(all_.hostile.share + all_.hostile.amount / all_.total_weight, std::nextafter(1.0, 0.0));
+  // Give the part the settings of the whole round. The hostile share must stay below 1.
+  const double hostile_share = all_.hostile.share + all_.hostile.amount / all_.total_weight;
+  part.hostile.share = std::min(hostile_share, std::nextafter(1.0, 0.0));
   part.round = all_.round;
   part.runner = all_.runner;
   part.diagnostics = all_.diagnostics;
   part.ratings = all_.ratings;
-  NodeMemory& own = nodes_[node];
-  if (!rule_.has_memory()) {  // A user's rule may use its memory without saying so.
-    aggregation::Aggregate result = rule_.try_aggregate(part, own.memory);
-    if (own.memory.numbers.empty()) nodes_.erase(node);
+
+  NodeMemory& state = nodes_[node];
+  if (!rule_.has_memory()) {
+    // Keep the node's memory if the rule has written to it. A user's rule may do that without saying so.
+    aggregation::Aggregate result = rule_.try_aggregate(part, state.memory);
+    if (state.memory.numbers.empty()) nodes_.erase(node);
     return result;
   }
-  std::vector<MinerIndex> senders;
-  std::vector<double> ratings(own.number_of_sender.size() + part.senders.size());
+
+  // Replace the senders by the node's numbers for them, and index the ratings by these numbers too.
+  std::vector<MinerIndex> sender_numbers;
+  std::vector<double> ratings(state.number_of_sender.size() + part.senders.size());
   for (const MinerIndex sender : part.senders) {
-    const auto unused = static_cast<MinerIndex>(own.number_of_sender.size());
-    senders.push_back(own.number_of_sender.try_emplace(sender, unused).first->second);
-    if (sender < all_.ratings.size()) ratings[senders.back()] = all_.ratings[sender];
+    const auto number_if_new = static_cast<MinerIndex>(state.number_of_sender.size());
+    const auto entry = state.number_of_sender.try_emplace(sender, number_if_new).first;
+    const MinerIndex number = entry->second;
+    sender_numbers.push_back(number);
+    if (sender < all_.ratings.size()) ratings[number] = all_.ratings[sender];
   }
-  part.senders = senders;
+  part.senders = sender_numbers;
   part.ratings = ratings;
-  return rule_.try_aggregate(part, own.memory);
+  return rule_.try_aggregate(part, state.memory);
 }
 
 }  // namespace stakemine::protocol

@@ -16,11 +16,13 @@ class LocalRules {
   LocalRules(const aggregation::Aggregator& rule, const aggregation::Aggregator::Checked& all,
              const aggregation::Memory& packed);
 
+  /// Applies the rule to the updates that one node has, with that node's memory.
   /// \param part has rows, weights and random numbers, and senders if the rule has memory.
   [[nodiscard]] aggregation::Aggregate apply(std::uint32_t node, aggregation::Updates part);
   /// Whether any node remembers something.
   [[nodiscard]] bool has_memory() const { return !nodes_.empty(); }
-  /// The memories of all nodes as one.
+  /// Returns the memories of all nodes as one list of numbers. For each node, the list has the node, the count of its
+  /// senders, each sender with its number, the size of the rule's memory, and that memory.
   [[nodiscard]] aggregation::Memory pack() const;
 
  private:
@@ -31,7 +33,7 @@ class LocalRules {
   };
 
   const aggregation::Aggregator& rule_;
-  const aggregation::Aggregator::Checked& all_;
+  const aggregation::Aggregator::Checked& all_;  // the updates of the whole round
   std::map<std::uint32_t, NodeMemory> nodes_;
 };
 

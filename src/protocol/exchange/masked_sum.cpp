@@ -12,47 +12,65 @@
 namespace stakemine::protocol {
 namespace {
 
-/// The integers of a round: the finest that fit into 32 or 64 bits, or those of a coarse grid that all miners share.
+/// Converts between real numbers and the integers that a round adds up. These are either fixed-point numbers with the
+/// finest step that fits into 32 or 64 bits, or the levels of a coarse grid that all miners share.
 class SumIntegers {
  public:
-  /// \param noise the standard deviation of a miner's share.
+  /// \param noise the standard deviation of a miner's share of the noise.
   SumIntegers(const RunParts& parts, const RoundState& round, double noise) : sum_bits_(parts.setup.privacy->sum_bits) {
-    constexpr double kDeviationsOfSum = 12, kDeviationsOfShare = 6;
-    double of_sum = kDeviationsOfSum * noise * std::sqrt(static_cast<double>(round.plan.size())), of_one = 0;
+    // Bound the absolute values of the sum and of a single miner's term. Each bound has room for so many standard
+    // deviations of the noise.
+    constexpr double kDeviationsOfSum = 12;
+    constexpr double kDeviationsOfShare = 6;
+    double sum_bound = kDeviationsOfSum * noise * std::sqrt(static_cast<double>(round.plan.size()));
+    double term_bound = 0;
     for (std::size_t update = 0; update < round.plan.size(); ++update) {
       const double term = largest_term(parts, round, update);
-      of_sum += term;
-      of_one = std::max(of_one, term + kDeviationsOfShare * noise);
+      sum_bound += term;
+      term_bound = std::max(term_bound, term + kDeviationsOfShare * noise);
     }
-    if (const unsigned bits = parts.setup.privacy->grid_bits; bits > 0) {
-      levels_ = std::ldexp(1.0, static_cast<int>(bits) - 1) - 1;
-      grid_step_ = of_one > 0 ? of_one / levels_ : 1;
+
+    // A grid must cover a single term. One of its bits is the sign.
+    const unsigned grid_bits = parts.setup.privacy->grid_bits;
+    if (grid_bits > 0) {
+      max_level_ = std::ldexp(1.0, static_cast<int>(grid_bits) - 1) - 1;
+      grid_step_ = term_bound > 0 ? term_bound / max_level_ : 1;
       return;
     }
-    const bool is_wide = parts.workload.update_message_bytes() / parts.workload.update_size() >= sizeof(std::uint64_t);
-    fine_.emplace(of_sum, round.plan.size(), is_wide ? 64U : 32U);
+
+    // Fixed-point numbers must cover the sum. They have 64 bits if the numbers of a message have that many.
+    const std::uint64_t bytes_per_number = parts.workload.update_message_bytes() / parts.workload.update_size();
+    const unsigned bits = bytes_per_number >= sizeof(std::uint64_t) ? 64U : 32U;
+    fixed_point_.emplace(sum_bound, round.plan.size(), bits);
   }
 
-  /// The grid rounds up or down at random, so that small numbers keep their mean.
+  /// Returns an honest miner's integer for the number.
   [[nodiscard]] std::uint64_t encode(double number, KeyedRandom& random) const {
-    if (fine_) return fine_->encode(number);
+    if (fixed_point_) return fixed_point_->encode(number);
+    // Round up or down to the grid at random, so that small numbers keep their mean.
     const double level = std::floor(number / grid_step_ + random.uniform());
-    return static_cast<std::uint64_t>(std::llround(std::isnan(level) ? levels_ : std::clamp(level, -levels_, levels_)));
+    const double within_grid = std::isnan(level) ? max_level_ : std::clamp(level, -max_level_, max_level_);
+    return static_cast<std::uint64_t>(std::llround(within_grid));
   }
-  /// Masks hide that a dishonest miner leaves the range.
+  /// Returns a dishonest miner's integer for the number. It may be outside the range, because the masks hide that.
   [[nodiscard]] std::uint64_t encode_without_limit(double number) const {
-    return fine_ ? fine_->encode(number) : privacy::FixedPoint{0, 0, 64}.encode(number / grid_step_);
+    if (fixed_point_) return fixed_point_->encode(number);
+    return privacy::FixedPoint{0, 0, 64}.encode(number / grid_step_);
   }
   [[nodiscard]] double decode(std::uint64_t sum) const {
-    return fine_ ? fine_->decode(sum) : static_cast<double>(privacy::signed_sum(sum, sum_bits_)) * grid_step_;
+    if (fixed_point_) return fixed_point_->decode(sum);
+    return static_cast<double>(privacy::signed_sum(sum, sum_bits_)) * grid_step_;
   }
   [[nodiscard]] double grid_step() const { return grid_step_; }
 
  private:
-  // The clip does not limit the result of local steps. That has its noise already, so its size reveals nothing more.
+  // Returns a bound on the absolute numbers of the weighted update. It usually follows from the clip.
   static double largest_term(const RunParts& parts, const RoundState& round, std::size_t update) {
     if (!parts.setup.privacy->has_private_steps)
       return parts.differential_privacy->largest_term(round.plan.miner[update]);
+
+    // The clip does not limit the result of private local steps, so find its largest number. That result has its noise
+    // already, so its size reveals nothing more.
     double largest = 0;
     for (const double number : round.updates.row(update))
       if (std::isfinite(number)) largest = std::max(largest, std::abs(number));
@@ -60,49 +78,57 @@ class SumIntegers {
   }
 
   unsigned sum_bits_;
-  std::optional<privacy::FixedPoint> fine_;
-  double levels_ = 0, grid_step_ = 0;
+  std::optional<privacy::FixedPoint> fixed_point_;  // absent with a grid
+  double max_level_ = 0;                            // The grid's levels go from the negative of this to this.
+  double grid_step_ = 0;
 };
 
 }  // namespace
 
 MaskedSum add_masked_updates(RunParts& parts, RoundState& round, std::uint64_t noise_shares,
                              const BlockRunner& runner) {
+  // Charge each update if it has its own noise. Otherwise charge the sum, if the miners add its noise together.
   DifferentialPrivacy& protection = parts.differential_privacy.value();
   protection.read_weights();
-  std::optional<Releases::SumNoise> shares;
+  std::optional<Releases::SumNoise> shared_noise;
   if (parts.setup.privacy->has_private_steps) {
     for (const MinerIndex miner : round.plan.miner) protection.releases().reveal_update(miner);
   } else if (protection.config().noise_by == privacy::NoiseBy::miners) {
-    shares = protection.releases().make_sum(round.plan.miner);
+    shared_noise = protection.releases().make_sum(round.plan.miner);
   }
+
   MaskedSum result;
-  const double weight = tree_sum(round.plan.weight);
-  if (weight == 0) {
+  const double total_weight = tree_sum(round.plan.weight);
+  if (total_weight == 0) {
     result.mean.refusal = "the total weight of the updates is 0";
     return result;
   }
-  const double noise = shares ? protection.noise() / std::sqrt(static_cast<double>(noise_shares)) : 0;
+
+  // `deviation` is the standard deviation of one miner's share of the noise. Only honest miners add their shares.
+  const double deviation = shared_noise ? protection.noise() / std::sqrt(static_cast<double>(noise_shares)) : 0;
   const auto is_honest = [&](MinerIndex miner) { return parts.population.behavior(miner).is_honest(); };
-  const SumIntegers integers{parts, round, noise};
-  if (noise > 0) {
-    const auto added = static_cast<std::uint64_t>(std::ranges::count_if(round.plan.miner, is_honest));
-    protection.count_noise_shares(round.plan.miner, added, noise_shares);
-    result.grid_step_per_noise = integers.grid_step() / noise;
+  const SumIntegers integers{parts, round, deviation};
+  if (deviation > 0) {
+    const auto added_shares = static_cast<std::uint64_t>(std::ranges::count_if(round.plan.miner, is_honest));
+    protection.count_noise_shares(round.plan.miner, added_shares, noise_shares);
+    result.grid_step_per_noise = integers.grid_step() / deviation;
   }
-  const auto add = [&](std::size_t update, std::span<const double> values, std::span<std::uint64_t> sum) {
+
+  // Add up the weighted updates with their noise as integers, and turn the sums into the mean.
+  const auto add_update = [&](std::size_t update, std::span<const double> values, std::span<std::uint64_t> sum) {
     const MinerIndex miner = round.plan.miner[update];
     const bool follows_rules = is_honest(miner);
     KeyedRandom rounding{parts.setup.seed, Purpose::aggregation_ring, miner + 1U, round.number};
-    std::optional<KeyedRandom> random;
-    if (noise > 0 && follows_rules) random = shares->of_miner(miner);
+    std::optional<KeyedRandom> noise_draws;
+    if (deviation > 0 && follows_rules) noise_draws = shared_noise->of_miner(miner);
     for (std::size_t i = 0; i < values.size(); ++i) {
-      const double term = round.plan.weight[update] * values[i] + (random ? noise * random->normal() : 0);
+      const double noise = noise_draws ? deviation * noise_draws->normal() : 0;
+      const double term = round.plan.weight[update] * values[i] + noise;
       sum[i] += follows_rules ? integers.encode(term, rounding) : integers.encode_without_limit(term);
     }
   };
-  for (const std::uint64_t sum : round.updates.sum_integers(round.plan, runner, add))
-    result.mean.result.push_back(integers.decode(sum) / weight);
+  for (const std::uint64_t sum : round.updates.sum_integers(round.plan, runner, add_update))
+    result.mean.result.push_back(integers.decode(sum) / total_weight);
   parts.workload.observe(round.plan.shards, result.mean.result);
   return result;
 }

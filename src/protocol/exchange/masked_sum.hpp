@@ -13,8 +13,9 @@ struct MaskedSum {
   double grid_step_per_noise = 0;  ///< as in SecureAggregationOutcome
 };
 
-/// Also charges the miners for it, unless the coordinator adds the noise later. \param noise_shares the number of
-/// miners whose noise together must be enough.
+/// Returns the weighted mean of the round's updates, computed from their sum in integers. It also charges the miners'
+/// privacy accounts, unless the coordinator adds the noise later.
+/// \param noise_shares the number of miners whose noise together must be enough.
 [[nodiscard]] MaskedSum add_masked_updates(RunParts& parts, RoundState& round, std::uint64_t noise_shares,
                                            const BlockRunner& runner);
 

@@ -7,7 +7,7 @@
 
 namespace stakemine::protocol {
 
-// Node 0 is the coordinator's.
+// Miner i draws with the key i + 1, because the coordinator has the key 0.
 ReleaseDraws ReleaseDraws::of(std::uint64_t seed, MinerIndex miner, Round round, Round publication) {
   return {.batches = KeyedRandom{seed, Purpose::shard_shuffle, miner + 1U, publication},
           .noise = KeyedRandom{seed, Purpose::privacy_noise, miner + 1U, round}};
@@ -43,16 +43,22 @@ Round Releases::order_update(MinerIndex miner) {
   return ++ordered_[miner];
 }
 
-// The accounting assumes that the records of each release are drawn independently. Nobody has seen a round that was
-// given up, so its draw of records serves for the next one.
 ReleaseDraws Releases::draws_of(MinerIndex miner) const {
-  if (setup_.is_asynchronous) return ReleaseDraws::of(setup_.seed, miner, made_in_[miner], made_in_[miner]);
+  if (setup_.is_asynchronous) {
+    const Round update_number = made_in_[miner];
+    return ReleaseDraws::of(setup_.seed, miner, update_number, update_number);
+  }
   STAKEMINE_ASSERT(made_in_[miner] == round_, "there is no noise without a release");
-  return ReleaseDraws::of(setup_.seed, miner, round_, Round{publications_} + 1);
+
+  // Key the noise by the round, and the draw of records by the number of the next publication. The accounting assumes
+  // that the records of each release are drawn independently. Nobody has seen a round that was given up, so its draw of
+  // records serves for the next round.
+  const Round next_publication = Round{publications_} + 1;
+  return ReleaseDraws::of(setup_.seed, miner, round_, next_publication);
 }
 
-// Charging at the end of the round would be too late: by then, stages may have removed updates that the coordinator has
-// already seen.
+// Charges an update with its own noise as soon as it can be read. Charging at the end of the round would be too late:
+// by then, stages may have removed updates that the coordinator has already seen.
 void Releases::deliver_update(MinerIndex miner) {
   const bool is_timely = setup_.is_asynchronous || made_in_[miner] == round_;
   STAKEMINE_ASSERT(is_timely, "an update arrives in the round in which it was made");
@@ -60,7 +66,13 @@ void Releases::deliver_update(MinerIndex miner) {
 }
 
 void Releases::reveal_update(MinerIndex miner) {
-  account_.count(miner, uncharged_.empty() ? 1U : std::exchange(uncharged_[miner], 0U));
+  if (uncharged_.empty()) {
+    account_.count(miner, 1U);
+    return;
+  }
+  // Charge this update together with the lost ones that it depends on.
+  const std::uint32_t releases = std::exchange(uncharged_[miner], 0U);
+  account_.count(miner, releases);
 }
 
 Releases::SumNoise Releases::make_sum(std::span<const MinerIndex> miners) {
@@ -76,10 +88,12 @@ Releases::SumNoise Releases::make_sum(std::span<const MinerIndex> miners) {
 }
 
 double Releases::epsilon_after_next_round(std::span<const double> amounts) const {
+  // Charge a copy of the account with the lost releases, because the next updates will reveal them.
   privacy::PrivacyAccount revealed = account_;
   if (!setup_.protects_single_updates) revealed.set_amounts(amounts);
   for (MinerIndex miner = 0; miner < uncharged_.size(); ++miner) revealed.count(miner, uncharged_[miner]);
-  return revealed.largest(1).epsilon;
+  constexpr std::uint32_t kFurtherRounds = 1;
+  return revealed.largest(kFurtherRounds).epsilon;
 }
 
 void Releases::serialize(Archive& archive) {

@@ -59,7 +59,7 @@ class Releases {
   // The miners' side, called in parallel for different miners.
   /// The miner computes an update, at most once in a round. Every rank calls it, whichever computes the numbers.
   void make_update(MinerIndex miner);
-  /// Takes its place in an asynchronous run. \param number from order_update().
+  /// Replaces make_update() in an asynchronous run. \param number from order_update().
   void make_ordered_update(MinerIndex miner, Round number) { made_in_[miner] = number; }
   /// The draws of the update that the miner has made in this round.
   [[nodiscard]] ReleaseDraws draws_of(MinerIndex miner) const;
@@ -95,7 +95,8 @@ class Releases {
   std::vector<Round> made_in_;            // [miners] the round of the latest update
   std::vector<std::uint32_t> uncharged_;  // [miners] releases that the next update will reveal; empty if none can
   std::vector<Round> ordered_;            // [miners] in an asynchronous run; else empty
-  Round round_ = 0, summed_in_ = 0;
+  Round round_ = 0;
+  Round summed_in_ = 0;  // the round of the latest sum
   std::uint32_t publications_ = 0;
 };
 

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Computes how the pieces of one attempt travel around a ring, if no member goes down.
 ///
+/// In each *step*, every member sends one *piece* of an update to the member at a certain *distance* after it in the
+/// ring. In an exchange from all to all, a member has a *stream* to each other member, and the steps for all distances
+/// run at once, as one *phase*. The *crossings* of a step count its hops into each region. The *fate* of a piece says
+/// how the network's faults affect it.
+///
 /// A ring connects the miners in the order of their indices, but keeps the miners of each region together.
 /// stages/reduce_updates.hpp says how a broken ring starts again. The updates of the members that it leaves out are
 /// `lost`. In `gossip`, a miner that misses the exchange discards its training of that round.
@@ -35,7 +40,8 @@ struct RingAttempt {
   struct Loss {
     VirtualTime stops = kNever;     ///< when it departed, or when a cut broke its transfer
     VirtualTime last_try = kNever;  ///< the same for its last attempt
-    MinerIndex from = 0, to = 0;
+    MinerIndex from = 0;
+    MinerIndex to = 0;
     double share = 1;                    ///< of the steps, up to its own
     std::optional<std::uint32_t> cut{};  ///< that has caused it, as in network::FirstCut
   } loss;
@@ -52,7 +58,8 @@ struct KnownStreams {
   double update_bytes = 0;
   std::optional<double> slowest_step_s{};  ///< without TCP, it decides the time
   /// With TCP, each piece has a slow start of its own, so `finish_s` holds only for these times.
-  std::vector<double> ready_s{}, finish_s{};
+  std::vector<double> ready_s{};
+  std::vector<double> finish_s{};
 };
 
 /// O(n log n) for n members. With faults of messages or with slices, each of the 2 n² pieces is followed by itself.

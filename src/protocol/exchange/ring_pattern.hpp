@@ -10,7 +10,7 @@ namespace stakemine::protocol {
 
 struct RingPattern {
   network::RingRules rules;
-  /// In step k of the first n − 1, each miner sends a slice directly to the miner k places after it, which combines
+  /// In step k of the first n − 1, each miner sends a slice directly to the miner k positions after it, which combines
   /// this slice of all updates. The combined slices then go around the ring.
   bool sends_slices = false;
 };
@@ -23,7 +23,8 @@ struct RingPattern {
   const bool is_coordinate_wise = dynamic_cast<const aggregation::CoordinateMedian*>(&rule) != nullptr ||
                                   dynamic_cast<const aggregation::TrimmedMean*>(&rule) != nullptr ||
                                   dynamic_cast<const aggregation::ClosestToMedian*>(&rule) != nullptr;
-  pattern.rules.adds_up = pattern.sends_slices = is_coordinate_wise && exchange.is_all_reduce();
+  pattern.sends_slices = is_coordinate_wise && exchange.is_all_reduce();
+  pattern.rules.adds_up = pattern.sends_slices;
   return pattern;
 }
 

@@ -32,20 +32,32 @@ struct TreeRule::Level {
   }
 };
 
+/// What the parents of one level have made of their updates.
+struct TreeRule::CombinedLevel {
+  Level next;                          ///< Their results are the updates of the next level.
+  std::vector<std::size_t> result_of;  ///< [updates] the update of `next` that contains each
+  std::vector<double> share_of;        ///< [updates] the share of each that its parent has used
+  bool knows_shares = true;
+  std::string refusal;  ///< empty if all parents have a result
+};
+
 aggregation::Aggregate TreeRule::combine(LocalRules& parents, const Checked& updates, const Level& level,
                                          std::span<const std::size_t> inputs) const {
+  // Gather the parent's updates. Above the lowest level, only a rule with memory needs their senders.
   Matrix rows{inputs.size(), updates.rows.columns()};
   std::vector<double> weights;
   std::vector<MinerIndex> senders;
   const bool is_lowest = level.results.rows == 0;
   const aggregation::Rows source = is_lowest ? updates.rows : aggregation::Rows{level.results.view()};
   source.visit([&](auto matrix) {
-    for (const std::size_t input : inputs) {
-      std::ranges::copy(matrix.row(level.row[input]), rows.row(weights.size()).begin());
+    for (std::size_t index = 0; index < inputs.size(); ++index) {
+      const std::size_t input = inputs[index];
+      std::ranges::copy(matrix.row(level.row[input]), rows.row(index).begin());
       weights.push_back(level.weight[input]);
       if (is_lowest || setup_.rule->has_memory()) senders.push_back(level.sender[input]);
     }
   });
+
   const std::uint32_t parent = level.parent[inputs.front()];
   aggregation::Aggregate combined =
       parents.apply(parent, {.rows = rows.view(),
@@ -53,60 +65,94 @@ aggregation::Aggregate TreeRule::combine(LocalRules& parents, const Checked& upd
                              .senders = senders,
                              .random = KeyedRandom{setup_.seed, Purpose::bucketing, parent, updates.round},
                              .parameters = updates.parameters});
+
   if (inputs.size() == 1) {
+    // Pass a single update on if the rule refuses it. It counts as fully used, because the rule has no choice.
     if (combined.refused()) combined.result = std::move(rows.data);
     combined.refusal.clear();
-    combined.used_shares = {1.0};  // The rule has nothing to choose from.
+    combined.used_shares = {1.0};
   } else if (combined.refused() && parent != setup_.tree->shape().coordinator()) {
     combined.refusal += " (at aggregator " + std::to_string(parent) + ")";
   }
   return combined;
 }
 
+TreeRule::CombinedLevel TreeRule::combine_level(LocalRules& parents, const Checked& updates, const Level& level,
+                                                std::uint32_t height) const {
+  const network::TreeNetwork& tree = *setup_.tree;
+  const bool is_coordinator = height > tree.shape().levels();
+  const std::size_t count = level.row.size();
+  CombinedLevel outcome;
+  outcome.result_of.resize(count);
+  outcome.share_of.resize(count);
+  outcome.knows_shares = updates.diagnostics == aggregation::Diagnostics::used_shares;
+  Matrix& results = outcome.next.results;
+  results.columns = updates.rows.columns();
+
+  const auto parent_of_input = [&](std::size_t input) { return level.parent[input]; };
+  for_each_group(count, parent_of_input, [&](std::span<const std::size_t> inputs) {
+    if (!outcome.refusal.empty()) return;
+    interruption_point();
+    const aggregation::Aggregate combined = combine(parents, updates, level, inputs);
+    outcome.refusal = combined.refusal;
+    if (combined.used_shares.empty()) outcome.knows_shares = false;
+
+    // Note what has become of each of this parent's updates.
+    const std::size_t result_row = results.rows;
+    std::vector<double> weights;
+    for (std::size_t index = 0; index < inputs.size(); ++index) {
+      const std::size_t input = inputs[index];
+      outcome.result_of[input] = result_row;
+      if (outcome.knows_shares) outcome.share_of[input] = combined.used_shares[index];
+      weights.push_back(level.weight[input]);
+    }
+
+    // The parent sends its result to its own parent, with the sum of the weights.
+    results.data.insert(results.data.end(), combined.result.begin(), combined.result.end());
+    ++results.rows;
+    const std::uint32_t sender = level.parent[inputs.front()];
+    const std::uint32_t receiver = is_coordinator ? 0 : tree.parent_of(sender);
+    outcome.next.add(result_row, tree_sum(weights), sender, receiver);
+  });
+  return outcome;
+}
+
 void TreeRule::do_aggregate(const Checked& updates, aggregation::Memory& memory, aggregation::Aggregate& out) const {
   STAKEMINE_ASSERT(updates.senders.size() == updates.weights.size(), "the senders determine the parents");
   const network::TreeNetwork& tree = *setup_.tree;
   LocalRules parents{*setup_.rule, updates, memory};
+
+  // The lowest level has the miners' valid updates.
   Level level;
-  for (const std::size_t row : updates.live)
-    level.add(row, updates.weights[row], updates.senders[row], tree.parent_of_miner(updates.senders[row]));
-  // For each miner's update: the update of the current level that contains it, and the share of it that is left.
+  for (const std::size_t row : updates.live) {
+    const MinerIndex miner = updates.senders[row];
+    level.add(row, updates.weights[row], miner, tree.parent_of_miner(miner));
+  }
+
+  // Follow each of them up the tree. `part_of` has the update of the current level that contains it, and `used` has
+  // the share of it that is left.
   std::vector<std::size_t> part_of(updates.live.size());
   std::iota(part_of.begin(), part_of.end(), std::size_t{0});
   std::vector<double> used(updates.weights.size());
   for (const std::size_t row : updates.live) used[row] = 1;
-  bool knows_shares = updates.diagnostics == aggregation::Diagnostics::used_shares;
+  bool knows_shares = true;
 
-  for (std::uint32_t remaining = tree.shape().levels() + 1; remaining-- > 0;) {
-    Level next;
-    next.results.columns = updates.rows.columns();
-    std::vector<std::size_t> result_of(level.row.size());
-    std::vector<double> share_of(level.row.size());
-    const auto apply = [&](std::span<const std::size_t> inputs) {
-      if (out.refused()) return;
-      interruption_point();
-      const aggregation::Aggregate combined = combine(parents, updates, level, inputs);
-      out.refusal = combined.refusal;
-      knows_shares = knows_shares && !combined.used_shares.empty();
-      std::vector<double> weights;
-      for (const std::size_t input : inputs) {
-        result_of[input] = next.results.rows;
-        if (knows_shares) share_of[input] = combined.used_shares[weights.size()];
-        weights.push_back(level.weight[input]);
-      }
-      next.results.data.insert(next.results.data.end(), combined.result.begin(), combined.result.end());
-      next.add(next.results.rows++, tree_sum(weights), level.parent[inputs.front()],
-               remaining > 0 ? tree.parent_of(level.parent[inputs.front()]) : 0);
-    };
-    for_each_group(
-        level.row.size(), [&](std::size_t input) { return level.parent[input]; }, apply);
-    if (out.refused()) return;
-    for (std::size_t i = 0; i < part_of.size(); ++i) {
-      used[updates.live[i]] *= share_of[part_of[i]];
-      part_of[i] = result_of[part_of[i]];
+  const std::uint32_t height_of_coordinator = tree.shape().levels() + 1;
+  for (std::uint32_t height = 1; height <= height_of_coordinator; ++height) {
+    CombinedLevel combined = combine_level(parents, updates, level, height);
+    if (!combined.refusal.empty()) {
+      out.refusal = std::move(combined.refusal);
+      return;
     }
-    level = std::move(next);
+    if (!combined.knows_shares) knows_shares = false;
+    for (std::size_t i = 0; i < part_of.size(); ++i) {
+      used[updates.live[i]] *= combined.share_of[part_of[i]];
+      part_of[i] = combined.result_of[part_of[i]];
+    }
+    level = std::move(combined.next);
   }
+
+  // Only the coordinator's result is left.
   memory = parents.pack();
   out.result = std::move(level.results.data);
   if (knows_shares) out.used_shares = std::move(used);

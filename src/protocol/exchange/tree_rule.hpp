@@ -26,15 +26,21 @@ class TreeRule final : public aggregation::Aggregator {
  public:
   struct Setup {
     const aggregation::Aggregator* rule = nullptr;  ///< must outlive this
-    const network::TreeNetwork* tree = nullptr;     ///< the same
+    const network::TreeNetwork* tree = nullptr;     ///< must outlive this
     std::uint64_t seed = 0;
   };
   explicit TreeRule(const Setup& setup) : setup_(setup) {}
 
  private:
   struct Level;
+  struct CombinedLevel;
+
   void do_aggregate(const Checked& updates, aggregation::Memory& memory, aggregation::Aggregate& out) const override;
-  /// Applies the rule to some of a level's updates. \param inputs indices of these.
+  /// Lets each parent of a level apply the rule to the updates that it receives. It stops at the first refusal.
+  /// \param height is the level of the parents, from 1 for those of the miners.
+  [[nodiscard]] CombinedLevel combine_level(LocalRules& parents, const Checked& updates, const Level& level,
+                                            std::uint32_t height) const;
+  /// Applies the rule for one parent. \param inputs are the indices in `level` of the updates that it receives.
   [[nodiscard]] aggregation::Aggregate combine(LocalRules& parents, const Checked& updates, const Level& level,
                                                std::span<const std::size_t> inputs) const;
 
