@@ -13,10 +13,14 @@
 namespace stakemine::protocol {
 namespace {
 
-// `work` may stand for the busiest core alone, and `total_flops` is that of all.
+// Returns the share of the cores' time in which they are idle while the miner works.
+// `work` may stand for the busiest core alone, and `total_flops` is the work of all cores.
 double idle_share_of_cores(const Population& population, const Computing& work, double total_flops) {
-  if (population.groups[population.group[work.miner]].host.cores == 1 || work.flops <= 0) return 0;
-  return std::max(0.0, 1 - total_flops / population.nominal_speed_flops(work.miner) / population.usual_compute_s(work));
+  const bool has_single_core = population.groups[population.group[work.miner]].host.cores == 1;
+  if (has_single_core || work.flops <= 0) return 0;
+  const double on_all_cores_s = total_flops / population.nominal_speed_flops(work.miner);
+  const double busy_share = on_all_cores_s / population.usual_compute_s(work);
+  return std::max(0.0, 1 - busy_share);
 }
 
 }  // namespace
@@ -31,7 +35,7 @@ double idle_share_of_cores(const Population& population, const Computing& work, 
   request.record(round.assignments, target, open, {.arrives = now, .departs = departs});
   if (departs == kNever) return std::nullopt;
 
-  // On real threads, the arithmetic follows at once, and needs the noise of a private update.
+  // On real threads, register a private update here. Its computation starts at once, and needs the update's noise.
   if (parts_.releases != nullptr && parts_.is_live) parts_.releases->make_update(index_);
   if (!request.may_end_early()) compute(round, updates_of(round.assignments, target));
 
@@ -46,28 +50,34 @@ AssignedWork Miner::assignment(const RoundState& round, std::size_t target) cons
 
 OpenAssignment Miner::work(const AssignedWork& assigned, Round round, const Start& start) const {
   const Effort needed = effort(assigned, round);
-  return {parts_.faults.work(index_, start.sent, start.begins, duration_from_seconds(needed.compute_s)), needed};
+  const Duration takes = duration_from_seconds(needed.compute_s);
+  return {.times = parts_.faults.work(index_, start.sent, start.begins, takes), .effort = needed};
 }
 
-// A miner that has the model and the data does not wait for its assignment, so it may have begun before `now`.
+// Does the same as work() for a miner that has its own clock, and advances that clock.
 OpenAssignment Miner::work_by_own_clock(const AssignedWork& assigned, Round round, const WorkRequest& request,
                                         VirtualTime now) const {
+  // If the assignment is a message, the work begins when it arrives.
   if (engine::requests_travel(request.travelling)) {
-    const OpenAssignment open = work(assigned, round, {request.sent, now});
+    const OpenAssignment open = work(assigned, round, {.sent = request.sent, .begins = now});
     parts_.clocks->set(index_, open.times.done);
     return open;
   }
+
+  // Otherwise the clock decides. The miner has the model and the data, so it may have begun before `now`.
   const Effort needed = effort(assigned, round);
   const Duration takes = duration_from_seconds(needed.compute_s);
-  return {parts_.clocks->work({.miner = index_, .round = round, .count = assigned.steps, .takes = takes}, now), needed};
+  const MinerSteps steps{.miner = index_, .round = round, .count = assigned.steps, .takes = takes};
+  return {.times = parts_.clocks->work(steps, now), .effort = needed};
 }
 
 Effort Miner::effort(const AssignedWork& assigned, Round round) const {
   const Population& population = parts_.population;
   Computing computing{.miner = index_, .round = round, .flops = assigned.flops, .shards = assigned.shards};
-  auto shards = static_cast<double>(assigned.shards);
+  auto shards = static_cast<double>(assigned.shards);  // counted in shards with the mean amount of work
   if (assigned.is_on_one_core) computing.shards = 1;
-  if (parts_.unequal_work != nullptr && !assigned.ranges.empty()) {
+  const bool has_unequal_shards = parts_.unequal_work != nullptr && !assigned.ranges.empty();
+  if (has_unequal_shards) {
     // The miner takes as long as one core would for a single shard with the work of its busiest core.
     const double cores = assigned.is_on_one_core ? 1 : population.groups[population.group[index_]].host.cores;
     computing.flops = work_of_busiest_core(*parts_.unequal_work, assigned.ranges, static_cast<std::uint64_t>(cores));
@@ -75,6 +85,7 @@ Effort Miner::effort(const AssignedWork& assigned, Round round) const {
     shards = assigned.flops / parts_.unequal_work->mean();
   }
   computing.flops *= assigned.share;
+
   // A chunk on one core counts as that core's share of the machine, so no other core is idle in it.
   const bool may_idle = !population.has_plain_hosts && !assigned.is_on_one_core;
   return {.compute_s = population.compute_s(computing),
@@ -84,20 +95,25 @@ Effort Miner::effort(const AssignedWork& assigned, Round round) const {
 
 void Miner::compute(RoundState& round, IndexRange updates) const {
   for (std::size_t update = updates.begin; update < updates.end; ++update) {
+    // Register a private update. On real threads, respond() has done that already.
     if (parts_.releases != nullptr && !parts_.is_live) parts_.releases->make_update(index_);
     round.updates.compute(update, index_, round.plan.shards[update]);
   }
 }
 
-// A miner with its own clock may begin to upload during its backward pass. That does not help it to meet a deadline or
-// a quorum before it is done.
+// A miner with its own clock may begin to upload during its backward pass, so its response may depart before `done`.
+// That must not help it to meet a deadline or a quorum before it is done.
 VirtualTime Miner::departure(const WorkRequest& request, VirtualTime done) const {
   if (parts_.clocks == nullptr || done == kNever) return done;
   const VirtualTime earliest = parts_.clocks->departure(index_);
-  if (earliest >= done) return earliest;
+  const bool uploads_early = earliest < done;
+  if (!uploads_early) return earliest;
+
   if (request.is_overdue(done)) return kNever;
   if (done >= parts_.faults.leader_fails()) return done;  // The leader does not get the end of this update.
   if (!request.takes_first_updates()) return earliest;
+
+  // The request has a quorum. Delay the departure, so that the upload does not end before the work does.
   if (!engine::responses_travel(request.travelling)) return done;
   const auto bytes = static_cast<double>(parts_.workload.update_message_bytes());
   const double upload_s = own_link_s(parts_.population, {}, index_, {.from_node = bytes});

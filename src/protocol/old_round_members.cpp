@@ -7,7 +7,7 @@
 namespace stakemine::protocol {
 namespace {
 
-// Searching a metric by its name would cost more than a small round.
+// Holds the id of each metric that is also an old member. Searching for it by name would cost more than a small round.
 struct OldMetricIds {
 #define STAKEMINE_OLD_METRIC_ID(type, name) MetricId name{#name};
   STAKEMINE_FOR_EACH_OLD_METRIC(STAKEMINE_OLD_METRIC_ID)
@@ -31,17 +31,19 @@ void set_old_member(bool& member, std::optional<double> value) {
   member = value.value_or(0) != 0;
 }
 
-// A value that was read from a file may be anything.
+// Sets the member to 0 if the value is out of its range. A value that was read from a file may be anything.
 void set_old_member(std::uint64_t& member, std::optional<double> value) {
   const double count = value.value_or(0);
-  member = count > 0 && count < 0x1p64 ? static_cast<std::uint64_t>(count) : 0;
+  const bool fits_64_bits = count > 0 && count < 0x1p64;
+  member = fits_64_bits ? static_cast<std::uint64_t>(count) : 0;
 }
 
 RunningMean running_mean_of(const MetricTotal& total) {
   return {.count = total.rounds, .sum = total.sum};
 }
 
-// A run verifies in all of its rounds, or in none.
+// Returns the totals of verification in their old form, or zeros if the run does not verify. A run verifies in all of
+// its rounds or in none, so totals over all rounds, such as that of the shards, apply here too.
 OldRoundTotals::Checks old_checks_of(const RoundTotals& totals) {
   const OldMetricIds& ids = old_metric_ids();
   if (totals[ids.checked_shards].rounds == 0) return {};
@@ -59,6 +61,7 @@ OldRoundTotals::Checks old_checks_of(const RoundTotals& totals) {
 
 }  // namespace
 
+// Copies each metric into the member of the same name, which code that was written for earlier releases reads.
 void fill_old_members(RoundRecord& record) {
   const OldMetricIds& ids = old_metric_ids();
 #define STAKEMINE_FILL_OLD_METRIC(type, name) set_old_member(record.name, record.metrics[ids.name]);
@@ -68,6 +71,7 @@ void fill_old_members(RoundRecord& record) {
   record.questions = record.requests;
 }
 
+// Copies the totals of the metrics into the members that code written for earlier releases reads.
 void fill_old_members(RoundTotals& totals) {
   const OldMetricIds& ids = old_metric_ids();
   totals.without_update = totals.rounds() - totals[ids.updated].nonzero;
