@@ -18,15 +18,22 @@ struct AssignmentSteps {
 
 /// It is fastest if a miner's records come in the order of their sending. \param outages may be null.
 [[nodiscard]] inline AssignmentSteps steps_of(const AssignmentRecord& record, network::Availability* outages) {
+  // Find the time from which the result could no longer come.
+  const bool is_missing = record.arrived == kNever;
   VirtualTime failed = record.ended;
-  if (record.arrived == kNever && record.outcome == WorkOutcome::down && outages != nullptr) {
+  if (is_missing && record.outcome == WorkOutcome::down && outages != nullptr) {
     outages->forget_before(record.miner, record.sent);
     failed = std::min(failed, outages->fails_at(record.miner, record.sent));
   }
-  if (record.arrived == kNever && record.outcome == WorkOutcome::lost)
-    failed = std::min(failed, record.began == kNever ? record.sent : record.done);
+  if (is_missing && record.outcome == WorkOutcome::lost) {
+    // The lost message is the assignment if the miner never began. Otherwise it is the result.
+    const VirtualTime lost_at = record.began == kNever ? record.sent : record.done;
+    failed = std::min(failed, lost_at);
+  }
+  // Limit each time to the one after it, so that the steps that were not reached are empty.
   const VirtualTime stopped = std::min(failed, record.arrived);
-  const VirtualTime done = std::min(record.done, stopped), began = std::min(record.began, done);
+  const VirtualTime done = std::min(record.done, stopped);
+  const VirtualTime began = std::min(record.began, done);
   return {.download = {std::min(record.sent, began), began},
           .computing = {began, done},
           .upload = {done, stopped},

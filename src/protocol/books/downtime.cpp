@@ -8,9 +8,10 @@ namespace stakemine::protocol {
 std::vector<MinerIndex> Downtime::end_epoch() {
   std::vector<MinerIndex> down;
   for (const MinerIndex miner : asked_) {
-    if (static_cast<double>(missed_[miner]) / static_cast<double>(assigned_[miner]) > missed_share_)
-      down.push_back(miner);
-    assigned_[miner] = missed_[miner] = 0;
+    const double share = static_cast<double>(missed_[miner]) / static_cast<double>(assigned_[miner]);
+    if (share > missed_share_) down.push_back(miner);
+    missed_[miner] = 0;
+    assigned_[miner] = 0;
   }
   asked_.clear();
   std::sort(down.begin(), down.end());

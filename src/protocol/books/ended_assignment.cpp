@@ -18,11 +18,12 @@ void EndedAssignment::enter(WorkBook& book, RoundState& round, std::span<const S
   }
 }
 
-// If no request travels, a miner may begin before it is asked, so TimesAlone cannot be computed for it.
 EndedAssignment AssignmentJudge::decide(const OpenAssignment& open, Wait wait, const UsualWork& usual) const {
   wait.times = open.times;
-  const bool may_be_late =
-      wait.arrived == kNever && (wait.otherwise == WorkOutcome::late || messages_.pass_aggregators);
+  // For a miner that may be late, compute how long it would have needed alone, which may excuse it. This is impossible
+  // if no request travels, because a miner may then begin before it is asked.
+  const bool is_missing = wait.arrived == kNever;
+  const bool may_be_late = is_missing && (wait.otherwise == WorkOutcome::late || messages_.pass_aggregators);
   if (may_be_late && engine::requests_travel(messages_.travelling)) wait.alone = times_alone(wait.node, usual);
   const AssignmentRecord record = miners_.faults.judge(wait);
   return {record, open.effort, miners_.faults.share_done(record, open.effort.compute_s)};
@@ -30,24 +31,26 @@ EndedAssignment AssignmentJudge::decide(const OpenAssignment& open, Wait wait, c
 
 TimesAlone AssignmentJudge::times_alone(MinerIndex miner, const UsualWork& usual) const {
   const Workload& workload = miners_.workload;
-  const auto on_link = [&](const Population::LinkBytes& bytes) {
-    return duration_from_seconds(miners_.population.latency_s[miner] +
-                                 own_link_s(miners_.population, usual.tcp.value_or(messages_.tcp), miner, bytes));
+  const auto transfer_time = [&](const Population::LinkBytes& bytes) {
+    const double link_s = own_link_s(miners_.population, usual.tcp.value_or(messages_.tcp), miner, bytes);
+    return duration_from_seconds(miners_.population.latency_s[miner] + link_s);
   };
-  const auto whole_model = static_cast<double>(workload.assignment_bytes({}));
-  const double model = usual.model_bytes ? static_cast<double>(*usual.model_bytes) : whole_model;
-  const double shards = static_cast<double>(bytes_at_mean_length(workload, usual.shards)) - whole_model;
+  const auto whole_model_bytes = static_cast<double>(workload.assignment_bytes({}));
+  const double model_bytes = usual.model_bytes ? static_cast<double>(*usual.model_bytes) : whole_model_bytes;
+  const double shard_bytes = static_cast<double>(bytes_at_mean_length(workload, usual.shards)) - whole_model_bytes;
+  const double flops = usual.shards.count == 0 ? 0 : flops_at_mean_length(workload, miner, usual.shards);
   const AssignedWork work{.miner = miner,
-                          .flops = usual.shards.count == 0 ? 0 : flops_at_mean_length(workload, miner, usual.shards),
+                          .flops = flops,
                           .shards = usual.shards.count,
                           .share = usual.share,
                           .is_on_one_core = usual.is_on_one_core};
   const std::uint64_t response_bytes = messages_.are_receipts ? kReceiptBytes : workload.update_message_bytes();
-  const Duration upload = on_link({.from_node = static_cast<double>(response_bytes)});
-  return {.from = usual.from,
-          .download = on_link({.to_node = model + shards}),
-          .computing = duration_from_seconds(Miner{miners_, miner}.effort(work, usual.round).compute_s),
-          .upload = engine::responses_travel(messages_.travelling) ? std::optional{upload} : std::nullopt};
+  const Duration upload = transfer_time({.from_node = static_cast<double>(response_bytes)});
+  const Duration download = transfer_time({.to_node = model_bytes + shard_bytes});
+  const double compute_s = Miner{miners_, miner}.effort(work, usual.round).compute_s;
+  TimesAlone times{.from = usual.from, .download = download, .computing = duration_from_seconds(compute_s)};
+  if (engine::responses_travel(messages_.travelling)) times.upload = upload;
+  return times;
 }
 
 }  // namespace stakemine::protocol

@@ -63,6 +63,7 @@ class AssignmentJudge {
   [[nodiscard]] EndedAssignment decide(const OpenAssignment& open, Wait wait, const UsualWork& usual) const;
 
  private:
+  /// Returns how long each step of the usual work takes if the miner has its link to itself.
   [[nodiscard]] TimesAlone times_alone(MinerIndex miner, const UsualWork& usual) const;
 
   const MinerParts& miners_;

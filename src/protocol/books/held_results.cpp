@@ -10,14 +10,21 @@ namespace stakemine::protocol {
 void HeldResults::add(const EndedAssignment& ended, std::span<const ShardRange> ranges) {
   const AssignmentRecord& record = ended.record;
   if (record.arrived == kNever) return;
-  give_model(record.miner, record.done);
+  give_model(record.miner, record.done);  // The receipt shows that the miner has the model.
   if (record.outcome != WorkOutcome::counted) return;
-  double flop = 0;
-  for (const ShardRange shards : ranges) flop += workload_.flops(record.miner, shards);
+  // Store one result for each range. The ranges share the computing time by their work, or equally if they have none.
+  double total_flop = 0;
+  for (const ShardRange shards : ranges) total_flop += workload_.flops(record.miner, shards);
   for (const ShardRange shards : ranges) {
-    const double share =
-        flop > 0 ? workload_.flops(record.miner, shards) / flop : 1 / static_cast<double>(ranges.size());
-    results_.push_back({{record.miner, shards.first}, model_until_[record.miner], share * ended.effort.compute_s});
+    double share = 0;
+    if (total_flop > 0) {
+      share = workload_.flops(record.miner, shards) / total_flop;
+    } else {
+      share = 1 / static_cast<double>(ranges.size());
+    }
+    results_.push_back({.key = {record.miner, shards.first},
+                        .held_until = model_until_[record.miner],
+                        .booked_s = share * ended.effort.compute_s});
   }
   is_sorted_ = false;
 }
@@ -29,11 +36,14 @@ std::set<HeldResults::Key> HeldResults::destroyed_by(VirtualTime now) const {
   return destroyed;
 }
 
-// A chunk replaces its backup pieces, so this takes the last result that has the key.
 double HeldResults::booked_s(MinerIndex miner, ShardRange shards) const {
-  if (!std::exchange(is_sorted_, true)) std::ranges::stable_sort(results_, {}, &Result::key);
+  if (!is_sorted_) {
+    is_sorted_ = true;
+    std::ranges::stable_sort(results_, {}, &Result::key);
+  }
   const auto found = std::ranges::equal_range(results_, Key{miner, shards.first}, {}, &Result::key);
   STAKEMINE_ASSERT(!found.empty(), "each update of the plan has a receipt");
+  // Take the last result that has the key, because a chunk replaces its backup pieces.
   return found.back().booked_s;
 }
 

@@ -23,26 +23,33 @@ void LaneLog::note_awaited(MinerIndex miner) {
 
 std::vector<std::size_t> LaneLog::begin_batch(const Assignments& assignments) {
   takes_all_ = assignments.size() <= largest_batch_;
-  std::vector<std::size_t> wanted(takes_all_ ? assignments.size() : 0);
-  std::iota(wanted.begin(), wanted.end(), std::size_t{0});
-  if (takes_all_) return wanted;
+  if (takes_all_) {
+    std::vector<std::size_t> all(assignments.size());
+    std::iota(all.begin(), all.end(), std::size_t{0});
+    return all;
+  }
+  // Of a large request, keep only the assignments of the watched miners.
   has_dropped_ = true;
+  std::vector<std::size_t> wanted;
   for (const MinerIndex miner : watched_) {
     const auto found = std::ranges::lower_bound(assignments.actor, actor_of(miner));
-    if (found != assignments.actor.end() && *found == actor_of(miner))
-      wanted.push_back(static_cast<std::size_t>(found - assignments.actor.begin()));
+    const bool has_assignment = found != assignments.actor.end() && *found == actor_of(miner);
+    if (has_assignment) wanted.push_back(static_cast<std::size_t>(found - assignments.actor.begin()));
   }
   return wanted;
 }
 
 void LaneLog::add(const RoundState& round, const AssignmentRecord& record) {
-  if (record.arrived == kNever && record.outcome != WorkOutcome::not_needed)
-    failures_.push_back({record.shards, record.ended});
-  if (!takes_all_ && watch_[record.miner] == Watch::none) return;
-  has_unwatched_ = has_unwatched_ || takes_all_;
+  // Note the failures of all miners, so that entries_of() can recognise the retries of their shards.
+  const bool has_failed = record.arrived == kNever && record.outcome != WorkOutcome::not_needed;
+  if (has_failed) failures_.push_back({record.shards, record.ended});
+  const bool is_kept = takes_all_ || watch_[record.miner] != Watch::none;
+  if (!is_kept) return;
+  if (takes_all_) has_unwatched_ = true;
   round_began_ = round.began;
   if (newer_.size() == kGeneration) begin_generation();
-  newer_.push_back({record, round.stage == stage_of_checks_ ? Purpose::check : Purpose::work});
+  const Purpose purpose = round.stage == stage_of_checks_ ? Purpose::check : Purpose::work;
+  newer_.push_back({record, purpose});
 }
 
 void LaneLog::add_sum(const RoundState& round, const AssignmentRecord& record) {
@@ -51,9 +58,11 @@ void LaneLog::add_sum(const RoundState& round, const AssignmentRecord& record) {
 }
 
 void LaneLog::begin_generation() {
-  has_dropped_ = has_dropped_ || !older_.empty();
-  for (const Entry& entry : older_)
-    if (watch_[entry.record.miner] != Watch::none && oldest_.size() < kMostOfWatched) oldest_.push_back(entry);
+  if (!older_.empty()) has_dropped_ = true;
+  for (const Entry& entry : older_) {
+    const bool is_watched = watch_[entry.record.miner] != Watch::none;
+    if (is_watched && oldest_.size() < kMostOfWatched) oldest_.push_back(entry);
+  }
   older_.swap(newer_);
   newer_.clear();
 }
@@ -75,43 +84,60 @@ void LaneLog::apply_revisions(MinerIndex miner, std::vector<Entry>& entries) con
   const auto range_of = [](const Entry& entry) {
     return std::pair{entry.record.shards.first, entry.record.shards.count};
   };
-  const auto counts = [](const Entry& entry) { return entry.record.outcome == WorkOutcome::counted; };
+  const auto is_counted = [](const Entry& entry) { return entry.record.outcome == WorkOutcome::counted; };
+  // Apply each revision to the first counted entry that has the same shards.
   std::ranges::stable_sort(entries, {}, range_of);
   for (const Revised& revised : revisions_) {
     if (revised.miner != miner) continue;
-    const auto same =
-        std::ranges::equal_range(entries, std::pair{revised.shards.first, revised.shards.count}, {}, range_of);
-    if (const auto found = std::ranges::find_if(same, counts); found != same.end())
-      revised.revision.apply_to(found->record);
+    const std::pair range{revised.shards.first, revised.shards.count};
+    const auto candidates = std::ranges::equal_range(entries, range, {}, range_of);
+    const auto found = std::ranges::find_if(candidates, is_counted);
+    if (found != candidates.end()) revised.revision.apply_to(found->record);
   }
+  // No entry counts if the aggregation has refused the miner, or if the round is void.
   const bool is_refused = std::ranges::binary_search(refused_, miner);
   if (!is_refused && !is_void_) return;
+  const WorkOutcome outcome = is_refused ? WorkOutcome::rejected : WorkOutcome::lost;
   for (Entry& entry : entries)
-    if (counts(entry)) entry.record.outcome = is_refused ? WorkOutcome::rejected : WorkOutcome::lost;
+    if (is_counted(entry)) entry.record.outcome = outcome;
 }
 
 std::map<MinerIndex, std::vector<LaneLog::Entry>> LaneLog::entries_of(std::span<const MinerIndex> miners) const {
-  std::map<MinerIndex, std::vector<Entry>> found;
   std::vector<bool> is_wanted(watch_.size());
   for (const MinerIndex miner : miners) is_wanted[miner] = true;
-  for (const std::vector<Entry>* generation : {&oldest_, &older_, &newer_})
+  std::map<MinerIndex, std::vector<Entry>> by_miner;
+  for (const std::vector<Entry>* generation : {&oldest_, &older_, &newer_}) {
     for (const Entry& entry : *generation)
-      if (is_wanted[entry.record.miner]) found[entry.record.miner].push_back(entry);
-  const FailedShards failed{failures_};
-  for (auto& [miner, entries] : found) {
-    apply_revisions(miner, entries);
-    for (Entry& entry : entries)
-      if (entry.purpose == Purpose::work && failed.is_retry(entry.record.shards, entry.record.sent))
-        entry.purpose = Purpose::retry;
+      if (is_wanted[entry.record.miner]) by_miner[entry.record.miner].push_back(entry);
   }
-  return found;
+  // Give the entries their final outcomes, and mark the retries.
+  const FailedShards failed{failures_};
+  for (auto& [miner, entries] : by_miner) {
+    apply_revisions(miner, entries);
+    for (Entry& entry : entries) {
+      const bool is_retry = entry.purpose == Purpose::work && failed.is_retry(entry.record.shards, entry.record.sent);
+      if (is_retry) entry.purpose = Purpose::retry;
+    }
+  }
+  return by_miner;
 }
 
 void LaneLog::clear() {
-  for (; watched_.size() > always_watched_; watched_.pop_back()) watch_[watched_.back()] = Watch::none;
-  const auto clear_all = [](auto&... lists) { (lists.clear(), ...); };
-  clear_all(oldest_, older_, newer_, revisions_, failures_, awaited_, refused_);
-  has_dropped_ = has_unwatched_ = is_void_ = false;
+  // Stop watching the miners that note_awaited() has added.
+  while (watched_.size() > always_watched_) {
+    watch_[watched_.back()] = Watch::none;
+    watched_.pop_back();
+  }
+  oldest_.clear();
+  older_.clear();
+  newer_.clear();
+  revisions_.clear();
+  failures_.clear();
+  awaited_.clear();
+  refused_.clear();
+  has_dropped_ = false;
+  has_unwatched_ = false;
+  is_void_ = false;
 }
 
 }  // namespace stakemine::protocol

@@ -67,7 +67,10 @@ class LaneLog {
     WorkBook::Revision revision;
   };
 
+  /// Makes room for new entries. The newer ones become the older ones. Of the older ones, only those of watched miners
+  /// are kept.
   void begin_generation();
+  /// Gives the miner's entries their final outcomes, and sorts them by their shards.
   void apply_revisions(MinerIndex miner, std::vector<Entry>& entries) const;
 
   std::vector<MinerIndex> watched_;  // The first `always_watched_` stay after the round.
@@ -79,7 +82,10 @@ class LaneLog {
   std::vector<Revised> revisions_;
   std::vector<FailedShards::Failure> failures_;
   std::vector<MinerIndex> awaited_, refused_;
-  bool takes_all_ = true, has_dropped_ = false, has_unwatched_ = false, is_void_ = false;
+  bool takes_all_ = true;       // whether add() keeps the records of unwatched miners too
+  bool has_dropped_ = false;    // whether records of this round may be missing
+  bool has_unwatched_ = false;  // whether the log may hold records of unwatched miners
+  bool is_void_ = false;
 };
 
 }  // namespace stakemine::protocol

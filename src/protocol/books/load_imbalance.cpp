@@ -11,24 +11,28 @@
 namespace stakemine::protocol {
 namespace {
 
+// Returns by how much `longer` exceeds `shorter`, or 0 if it does so by no more than a rounding error.
 double excess_time(double longer, double shorter) {
   constexpr double kRounding = 1e-12;
   return longer > shorter * (1 + kRounding) ? longer - shorter : 0;
 }
 
+// Compares the slowest miner's time with the times of an exact division of the work, by speed and by weight.
 ImbalanceTimes imbalance_of_unequal_shards(const Population& population, const Workload& workload, const WorkPlan& plan,
                                            const ExactShares& shares) {
   RunningSum total_flop, total_speed;
   double slowest_s = 0;
   for (std::size_t update = 0; update < plan.size(); ++update) {
     const MinerIndex miner = plan.miner[update];
-    const double flop = workload.flops(miner, plan.shards[update]), speed = population.nominal_speed_flops(miner);
+    const double flop = workload.flops(miner, plan.shards[update]);
+    const double speed = population.nominal_speed_flops(miner);
     total_flop.add(flop);
     total_speed.add(speed);
     slowest_s = std::max(slowest_s, flop / speed);
   }
-  return {.mismatch_s = excess_time(slowest_s, total_flop.value() / total_speed.value()),
-          .rounding_s = excess_time(slowest_s, total_flop.value() * shares.by_weight_s)};
+  const double by_speed_s = total_flop.value() / total_speed.value();
+  const double by_weight_s = total_flop.value() * shares.by_weight_s;
+  return {.mismatch_s = excess_time(slowest_s, by_speed_s), .rounding_s = excess_time(slowest_s, by_weight_s)};
 }
 
 // Whether the work of the updates adds up to that of all shards. With batches of a fixed size, it does not.
@@ -39,6 +43,30 @@ bool divides_work(const Workload& workload, const WorkPlan& plan, double work_fl
   return excess_time(sum.value(), work_flop) == 0 && excess_time(work_flop, sum.value()) == 0;
 }
 
+// Returns the largest load of a miner, as the number of its shards of mean work divided by its speed.
+// \param work_flop is the work of all shards.
+double largest_load_in_shards(const Population& population, const Workload& workload, const WorkPlan& plan,
+                              double work_flop) {
+  // Weigh shards of data by their work, which differs because they have whole rows. Tasks without updates have no data.
+  const bool counts_rows = workload.update_size() > 0 && divides_work(workload, plan, work_flop);
+  const double mean_shard_flop = work_flop / static_cast<double>(workload.shards());
+  double largest = 0;
+  for (std::size_t update = 0; update < plan.size(); ++update) {
+    const MinerIndex miner = plan.miner[update];
+    auto shards = static_cast<double>(plan.shards[update].count);
+    double relative_length = 1;
+    if (counts_rows && shards > 0)
+      relative_length = workload.flops(miner, plan.shards[update]) / (shards * mean_shard_flop);
+    if (!population.has_plain_hosts) {
+      // Round the shards up to a multiple of the cores, because a core without a shard waits for the others.
+      const double cores = population.groups[population.group[miner]].host.cores;
+      shards = cores * std::ceil(shards / cores);
+    }
+    largest = std::max(largest, relative_length * shards / population.nominal_speed_flops(miner));
+  }
+  return largest;
+}
+
 }  // namespace
 
 ExactShares exact_shares(const Population& population, std::span<const std::uint64_t> weights) {
@@ -46,7 +74,8 @@ ExactShares exact_shares(const Population& population, std::span<const std::uint
   double slowest = 0;  // the largest weight per speed
   for (MinerIndex miner = 0; miner < weights.size(); ++miner) {
     if (weights[miner] == 0) continue;
-    const double weight = static_cast<double>(weights[miner]), speed = population.nominal_speed_flops(miner);
+    const auto weight = static_cast<double>(weights[miner]);
+    const double speed = population.nominal_speed_flops(miner);
     total_weight.add(weight);
     total_speed.add(speed);
     slowest = std::max(slowest, weight / speed);
@@ -59,25 +88,15 @@ ImbalanceTimes imbalance_of(const Population& population, const Workload& worklo
                             const ExactShares& shares) {
   if (unequal_work(workload) != nullptr) return imbalance_of_unequal_shards(population, workload, plan, shares);
   const double work_flop = workload.flops(0, {.first = 0, .count = workload.shards()});
-  // A fixed number of steps takes as long on one shard as on all, so that no weight changes its time.
-  if (work_flop == 0 || (workload.shards() > 1 && work_flop <= workload.flops(0, {.first = 0, .count = 1}))) return {};
-  // Shards of data have whole rows, so they differ in their work. Tasks without updates have no data.
-  const bool counts_rows = workload.update_size() > 0 && divides_work(workload, plan, work_flop);
-  const double mean_shard_flop = work_flop / static_cast<double>(workload.shards());
-  double slowest = 0;  // the most shards of mean work per speed
-  for (std::size_t update = 0; update < plan.size(); ++update) {
-    const MinerIndex miner = plan.miner[update];
-    auto shards = static_cast<double>(plan.shards[update].count);
-    const double length =
-        counts_rows && shards > 0 ? workload.flops(miner, plan.shards[update]) / (shards * mean_shard_flop) : 1;
-    if (!population.has_plain_hosts) {  // A core without a shard waits for the others.
-      const double cores = population.groups[population.group[miner]].host.cores;
-      shards = cores * std::ceil(shards / cores);
-    }
-    slowest = std::max(slowest, length * shards / population.nominal_speed_flops(miner));
-  }
+  if (work_flop == 0) return {};
+  // Report no imbalance for a fixed number of steps. They take as long on one shard as on all, whatever the weights.
+  const bool has_fixed_steps = workload.shards() > 1 && work_flop <= workload.flops(0, {.first = 0, .count = 1});
+  if (has_fixed_steps) return {};
+  // Like the exact shares, this is a time per flop of the round.
+  const double by_whole_shards_s =
+      largest_load_in_shards(population, workload, plan, work_flop) / static_cast<double>(workload.shards());
   return {.mismatch_s = work_flop * excess_time(shares.by_weight_s, shares.by_speed_s),
-          .rounding_s = work_flop * excess_time(slowest / static_cast<double>(workload.shards()), shares.by_weight_s)};
+          .rounding_s = work_flop * excess_time(by_whole_shards_s, shares.by_weight_s)};
 }
 
 }  // namespace stakemine::protocol

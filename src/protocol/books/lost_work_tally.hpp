@@ -34,7 +34,8 @@ class LostWorkTally {
   }
   /// Takes back accept() for these miners, because their updates are not finite. \param miners ascending.
   void reject(std::span<const MinerIndex> miners) {
-    for (const auto& [miner, work] : std::exchange(updates_, {})) {
+    const auto accepted = std::exchange(updates_, {});
+    for (const auto& [miner, work] : accepted) {
       if (!std::ranges::binary_search(miners, miner)) continue;
       of_round_.accepted -= work;
       of_round_.lost += work;
@@ -51,7 +52,7 @@ class LostWorkTally {
   }
   /// A synchronous round assigns all shards, so it loses the work that it has not accepted.
   void lose_rest_of_round() { of_round_.lost = std::max(0.0, 1 - of_round_.accepted); }
-  /// Only finished rounds count, as in rounds.csv.
+  /// Adds the round to the totals of the run. Only finished rounds count, as in rounds.csv.
   void close_round() {
     of_run_.accepted += of_round_.accepted;
     of_run_.lost += of_round_.lost;
@@ -62,7 +63,8 @@ class LostWorkTally {
   /// Returns the lost share of the work that has ended. It is absent if the shards are equal.
   [[nodiscard]] std::optional<double> lost_share() const {
     if (workload_ == nullptr) return std::nullopt;
-    return of_run_.lost > 0 ? std::min(1.0, of_run_.lost / (of_run_.lost + of_run_.accepted)) : 0;
+    const double ended = of_run_.lost + of_run_.accepted;
+    return of_run_.lost > 0 ? std::min(1.0, of_run_.lost / ended) : 0;
   }
   [[nodiscard]] std::uint64_t given_up_shards() const { return of_run_.given_up_shards; }
   void serialize(Archive& archive) { archive(of_run_, of_round_); }
@@ -79,7 +81,7 @@ class LostWorkTally {
     return workload_ != nullptr ? workload_->share_of_work(shards).value_or(0) : 0;
   }
 
-  const Workload* workload_ = nullptr;
+  const Workload* workload_ = nullptr;  // null if the shards are equal
   Totals of_run_, of_round_;
   std::vector<std::pair<MinerIndex, double>> updates_;  // the work of each update from accept() until reject()
 };

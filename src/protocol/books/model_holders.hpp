@@ -17,6 +17,7 @@ class ModelHolders {
  public:
   explicit ModelHolders(std::size_t miners) : lacks_model_(miners), needed_bytes_(miners), left_bytes_(miners, kAll) {}
 
+  /// Computes what each miner needs of the new round's model, from what it has received of the previous one.
   void begin_round(const Workload& workload);
   /// [miners] 1 for each miner that did not receive the model of the round before.
   [[nodiscard]] std::span<const std::uint8_t> lacks_model() const { return lacks_model_; }

@@ -26,21 +26,23 @@ std::optional<MissingMessage> missing_message(const Wait& wait, const Assignment
   const VirtualTime departure = is_request ? wait.sent + queued : std::max(wait.sent, record.done);
   const bool travels = is_request ? requests_travel(wait.travelling) : responses_travel(wait.travelling);
   if (!travels || departure > wait.ended) return std::nullopt;
-  return MissingMessage{.direction = is_request ? network::Direction::to_node : network::Direction::to_hub,
-                        .departure = departure,
-                        .waits_in_queue = queue != nullptr && queue->has_reached(wait.node, wait.tag)};
+  const network::Direction direction = is_request ? network::Direction::to_node : network::Direction::to_hub;
+  const bool waits_in_queue = queue != nullptr && queue->has_reached(wait.node, wait.tag);
+  return MissingMessage{direction, departure, waits_in_queue};
 }
 
 }  // namespace
 
 WorkTimes NodeFaults::work_with_outages(std::uint32_t node, VirtualTime sent, VirtualTime arrival,
                                         Duration takes) const {
-  if (is_in_tree(node)) sent = tree_->sent_to(node);
+  if (is_in_tree(node)) sent = tree_->sent_to(node);  // In a tree, the miner's aggregator sends the request.
   nodes_->forget_before(node, sent);
-  const VirtualTime fails = nodes_->fails_at(node, sent), began = nodes_->after_pauses(node, arrival, {});
+  const VirtualTime fails = nodes_->fails_at(node, sent);
+  const VirtualTime began = nodes_->after_pauses(node, arrival, {});
   if (fails <= began) return {};
   const VirtualTime done = nodes_->after_pauses(node, began, takes);
-  if (done > later(arrival, takes)) nodes_->note_strikes(node, network::WhenDown::pause, {arrival, done});
+  const bool was_paused = done > later(arrival, takes);
+  if (was_paused) nodes_->note_strikes(node, network::WhenDown::pause, {arrival, done});
   return {began, fails < done ? kNever : done};
 }
 
@@ -56,18 +58,23 @@ bool NodeFaults::is_cut_during(std::uint32_t node, const network::Outage& period
 }
 
 AssignmentRecord NodeFaults::judge(const Wait& wait) const {
-  return wait.arrived == kNever && is_in_tree(wait.node) ? judge_in_tree(wait) : judge_own_hop(wait);
+  const bool is_missing_in_tree = wait.arrived == kNever && is_in_tree(wait.node);
+  return is_missing_in_tree ? judge_in_tree(wait) : judge_own_hop(wait);
 }
 
 AssignmentRecord NodeFaults::judge_in_tree(Wait wait) const {
   using Fate = network::TreePassage::Fate;
   const network::TreePassage passage = tree_->passage_of(wait.node);
-  const VirtualTime sent = wait.sent, passed_on = tree_->sent_to(wait.node);
+  const VirtualTime sent = wait.sent;
+  const VirtualTime passed_on = tree_->sent_to(wait.node);
   const bool finds_no_leader = passage.fate == Fate::held_up && leader_fails_ <= wait.ended;
   const bool was_asked = passed_on <= passage.stopped;
+
+  // Turn the coordinator's wait into the wait of the miner's aggregator, and judge that.
   if (was_asked) {
     wait.sent = passed_on;
-    if (wait.alone && passage.stopped < wait.ended) wait.alone->from = passed_on;  // Its aggregator's wait has ended.
+    const bool aggregator_stopped_first = passage.stopped < wait.ended;
+    if (wait.alone && aggregator_stopped_first) wait.alone->from = passed_on;
     wait.ended = std::min(wait.ended, passage.stopped);
   } else {
     wait.times = {};
@@ -76,52 +83,77 @@ AssignmentRecord NodeFaults::judge_in_tree(Wait wait) const {
   wait.travelling = engine::Travelling::none;  // The tree knows which messages were lost.
   AssignmentRecord record = judge_own_hop(wait);
   record.sent = sent;
+
+  // Keep that outcome if the miner failed before its aggregator had the update, or if the leader has failed.
   if (record.outcome == WorkOutcome::down && !passage.was_taken) return record;
   if (leader_fails_ <= wait.ended) return record;
-  if (!was_asked || passage.was_taken || passage.fate == Fate::failed || passage.fate == Fate::held_up) {
-    record.outcome = passage.fate == Fate::failed || finds_no_leader ? WorkOutcome::lost : wait.otherwise;
+
+  // Excuse the miner if the cause lies above its hop.
+  const bool is_due_to_aggregators =
+      !was_asked || passage.was_taken || passage.fate == Fate::failed || passage.fate == Fate::held_up;
+  if (is_due_to_aggregators) {
+    const bool is_lost = passage.fate == Fate::failed || finds_no_leader;
+    record.outcome = is_lost ? WorkOutcome::lost : wait.otherwise;
     record.is_missed = false;
-  } else if (passage.lost_request || (passage.lost_response && record.done != kNever) ||
-             is_cut_during(wait.node, {record.began == kNever ? passed_on : record.done, wait.ended})) {
+    return record;
+  }
+
+  // Blame the miner if its hop has lost a message, or was cut after the missing message had departed.
+  const bool has_lost_message = passage.lost_request || (passage.lost_response && record.done != kNever);
+  const VirtualTime departure = record.began == kNever ? passed_on : record.done;
+  if (has_lost_message || is_cut_during(wait.node, {departure, wait.ended})) {
     record.outcome = WorkOutcome::lost;
     record.is_missed = true;
   }
   return record;
 }
 
-// A late node is not to blame if it would have met the deadline alone on its link. Without simulated times, that cannot
-// be computed, and only a delay in the coordinator's queue excuses the node.
 bool NodeFaults::excuses_lateness(const Wait& wait) const {
-  if (!wait.alone || !spends_time_)
-    return queue_ != nullptr && queue_->explains_lateness(wait.node, wait.tag, wait.sent, wait.times.done, wait.ended);
+  // Without simulated times, only a delay in the coordinator's queue excuses the node.
+  if (!wait.alone || !spends_time_) {
+    if (queue_ == nullptr) return false;
+    return queue_->explains_lateness(wait.node, wait.tag, wait.sent, wait.times.done, wait.ended);
+  }
+  // Follow the node's download, computing and upload as if it were alone on its link.
   const TimesAlone& alone = *wait.alone;
-  const bool has_own_faults = !is_in_tree(wait.node);  // A tree has other draws for its hops.
-  const auto passes = [&](network::Direction direction, VirtualTime departure, Duration takes) {
+  const bool applies_faults = !is_in_tree(wait.node);  // A tree has other draws for its hops.
+  const auto arrival_of = [&](network::Direction direction, VirtualTime departure, Duration takes) {
     if (departure >= wait.ended) return kNever;
-    return has_own_faults ? carry(wait.node, direction, wait.tag, departure, takes) : later(departure, takes);
+    if (!applies_faults) return later(departure, takes);
+    return carry(wait.node, direction, wait.tag, departure, takes);
   };
-  const VirtualTime begins = passes(network::Direction::to_node, alone.from, alone.download);
+  const VirtualTime begins = arrival_of(network::Direction::to_node, alone.from, alone.download);
   if (begins >= wait.ended) return false;
-  const VirtualTime done =
-      nodes_ != nullptr ? nodes_->after_pauses(wait.node, begins, alone.computing) : later(begins, alone.computing);
-  return (alone.upload ? passes(network::Direction::to_hub, done, *alone.upload) : done) < wait.ended;
+  VirtualTime done{};
+  if (nodes_ != nullptr) {
+    done = nodes_->after_pauses(wait.node, begins, alone.computing);
+  } else {
+    done = later(begins, alone.computing);
+  }
+  if (!alone.upload) return done < wait.ended;
+  return arrival_of(network::Direction::to_hub, done, *alone.upload) < wait.ended;
 }
 
 AssignmentRecord NodeFaults::judge_own_hop(const Wait& wait) const {
-  // With overlap, a miner begins before it is asked, and sends before it is done.
+  // Put the times of the record in order. With overlap, a miner begins before it is asked, and sends before it is done.
   AssignmentRecord record{.miner = wait.node,
                           .sent = std::min(wait.sent, wait.times.began),
                           .began = wait.times.began,
                           .done = wait.times.done,
                           .ended = wait.ended};
   if (wait.arrived != kNever) {
-    record.ended = record.arrived = std::max(wait.arrived, record.done);
+    record.arrived = std::max(wait.arrived, record.done);
+    record.ended = record.arrived;
     return record;
   }
+
+  // The response is missing. Drop the times that had not come when the wait ended, and look for the cause.
   if (record.began > wait.ended) record.began = kNever;
   if (record.done > wait.ended) record.done = kNever;
   if (nodes_ != nullptr) nodes_->forget_before(wait.node, record.sent);
-  if (const VirtualTime fails = fails_at(wait.node, record.sent); fails < wait.ended || fails == record.sent) {
+  const VirtualTime fails = fails_at(wait.node, record.sent);
+  const bool has_node_failed = fails < wait.ended || fails == record.sent;
+  if (has_node_failed) {
     nodes_->note_strikes(wait.node, network::WhenDown::crash, {record.sent, wait.ended});
     record.outcome = WorkOutcome::down;
     record.is_missed = true;
@@ -135,18 +167,24 @@ AssignmentRecord NodeFaults::judge_own_hop(const Wait& wait) const {
   record.outcome = wait.otherwise;
   record.is_missed = record.outcome != WorkOutcome::not_needed;
   if (record.outcome == WorkOutcome::late && excuses_lateness(wait)) record.is_missed = false;
-  if (messages_ == nullptr) return record;
+  if (messages_ != nullptr) apply_message_faults(wait, record);
+  return record;
+}
 
-  const std::optional<MissingMessage> message = missing_message(wait, record, queue_);
-  if (message && ((!message->waits_in_queue && is_cut_during(wait.node, {message->departure, wait.ended})) ||
-                  messages_->fate(wait.node, message->direction, wait.tag, message->departure).lost)) {
-    record.outcome = WorkOutcome::lost;
-    record.is_missed = true;
+void NodeFaults::apply_message_faults(const Wait& wait, AssignmentRecord& record) const {
+  // Blame the node if its hop was cut while the missing message travelled, or if that message was lost.
+  if (const std::optional<MissingMessage> message = missing_message(wait, record, queue_)) {
+    const bool is_cut = !message->waits_in_queue && is_cut_during(wait.node, {message->departure, wait.ended});
+    const bool is_lost = is_cut || messages_->fate(wait.node, message->direction, wait.tag, message->departure).lost;
+    if (is_lost) {
+      record.outcome = WorkOutcome::lost;
+      record.is_missed = true;
+    }
   }
+  // Excuse the node if the hub or the leader was out of service during the wait.
   const VirtualTime hub_fails = messages_->hub_fails_at(wait.sent);
   if (hub_fails < wait.ended || hub_fails == wait.sent) record.is_missed = false;
   if (messages_->leader_hinders(wait.node, {wait.sent, wait.ended})) record.is_missed = false;
-  return record;
 }
 
 double NodeFaults::share_done(const AssignmentRecord& record, double takes_s) const {
@@ -155,7 +193,7 @@ double NodeFaults::share_done(const AssignmentRecord& record, double takes_s) co
   const VirtualTime stopped = std::min(record.ended, fails_at(record.miner, record.began));
   Duration worked = stopped - record.began;
   if (nodes_ != nullptr) worked -= nodes_->time_down(record.miner, network::WhenDown::pause, {record.began, stopped});
-  // A real computation can outlast its simulated time. The share stays below 1, because the work has not finished.
+  // Keep the share below 1, because the work has not finished. A real computation can outlast its simulated time.
   return std::min(std::nextafter(1.0, 0.0), seconds(worked) / takes_s);
 }
 
@@ -167,12 +205,14 @@ VirtualTime NodeFaults::carry(std::uint32_t node, network::Direction direction, 
     network::MessageFate fate = messages_->fate(node, direction, tag, departure);
     arrival = messages_->arrival_on(messages_->hop_of(node), fate, departure, takes);
   }
-  return direction == network::Direction::to_hub && fails_at(node, departure) < arrival ? kNever : arrival;
+  const bool sender_fails_first = direction == network::Direction::to_hub && fails_at(node, departure) < arrival;
+  return sender_fails_first ? kNever : arrival;
 }
 
 VirtualTime NodeFaults::blocked_until(std::uint32_t node, VirtualTime time) const {
-  return std::max(nodes_ != nullptr ? nodes_->down_until(node, time) : time,
-                  messages_ != nullptr ? messages_->cut_until(node, time) : time);
+  const VirtualTime down_until = nodes_ != nullptr ? nodes_->down_until(node, time) : time;
+  const VirtualTime cut_until = messages_ != nullptr ? messages_->cut_until(node, time) : time;
+  return std::max(down_until, cut_until);
 }
 
 }  // namespace stakemine::protocol

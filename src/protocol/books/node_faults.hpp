@@ -69,8 +69,8 @@ class NodeFaults {
   /// `sent` until it is done. This function may be called in parallel for different nodes.
   [[nodiscard]] WorkTimes work(std::uint32_t node, VirtualTime sent, VirtualTime arrival, Duration takes) const {
     if (!spends_time_) takes = {};
-    return nodes_ == nullptr ? WorkTimes{arrival, later(arrival, takes)}
-                             : work_with_outages(node, sent, arrival, takes);
+    if (nodes_ == nullptr) return {arrival, later(arrival, takes)};
+    return work_with_outages(node, sent, arrival, takes);
   }
   [[nodiscard]] VirtualTime fails_at(std::uint32_t node, VirtualTime from) const {
     return nodes_ == nullptr ? kNever : nodes_->fails_at(node, from);
@@ -101,8 +101,13 @@ class NodeFaults {
   [[nodiscard]] bool is_in_tree(std::uint32_t node) const;
   /// Whether the node's own hop has a lasting cut between these times. In a tree, that hop ends at its aggregator.
   [[nodiscard]] bool is_cut_during(std::uint32_t node, const network::Outage& period) const;
+  /// Whether a late node is not to blame, because it would have met the deadline alone on its link.
   [[nodiscard]] bool excuses_lateness(const Wait& wait) const;
+  /// Does the work of judge() for the hop between the node and the sender of its request.
   [[nodiscard]] AssignmentRecord judge_own_hop(const Wait& wait) const;
+  /// Revises the record of a missing response by the faults of messages. `messages_` must not be null.
+  void apply_message_faults(const Wait& wait, AssignmentRecord& record) const;
+  /// Does the work of judge() for a miner in a tree whose response is missing.
   [[nodiscard]] AssignmentRecord judge_in_tree(Wait wait) const;
   [[nodiscard]] WorkTimes work_with_outages(std::uint32_t node, VirtualTime sent, VirtualTime arrival,
                                             Duration takes) const;

@@ -7,11 +7,14 @@
 namespace stakemine::protocol {
 namespace {
 
+// Keeps only the offence with the highest penalty of each miner. Validators, whose accounts follow those of the miners,
+// keep all of theirs.
 void keep_worst_of_each_miner(std::vector<incentive::Offence>& offences, MinerIndex miners) {
   using incentive::Offence;
-  std::ranges::stable_sort(offences, {}, [](const Offence& one) { return std::pair{one.offender, -one.fraction}; });
-  const auto is_same_miner = [&](const Offence& a, const Offence& b) {
-    return a.offender == b.offender && a.offender < miners;
+  const auto worst_first = [](const Offence& offence) { return std::pair{offence.offender, -offence.fraction}; };
+  std::ranges::stable_sort(offences, {}, worst_first);
+  const auto is_same_miner = [&](const Offence& first, const Offence& second) {
+    return first.offender == second.offender && first.offender < miners;
   };
   offences.erase(std::unique(offences.begin(), offences.end(), is_same_miner), offences.end());
 }
@@ -20,20 +23,22 @@ void keep_worst_of_each_miner(std::vector<incentive::Offence>& offences, MinerIn
 
 OffenceBook::OffenceBook(RunParts& parts)
     : parts_(parts), penalties_(parts.payroll.setup().slashing.value_or(incentive::SlashingConfig{})) {
-  // An asynchronous round does not expect every miner, so its downtime is dated to the round in which it is judged.
-  if (penalties_.punishes_downtime() && parts.payroll.setup().has_withdrawals() &&
-      !parts.setup.protocol.is_asynchronous())
-    first_miss_.resize(parts.population.size());
+  // Track the first misses only in synchronous runs. An asynchronous round does not expect every miner, so its downtime
+  // is dated to the round in which it is judged.
+  const bool date_matters = penalties_.punishes_downtime() && parts.payroll.setup().has_withdrawals();
+  if (date_matters && !parts.setup.protocol.is_asynchronous()) first_miss_.resize(parts.population.size());
   if (penalties_.punishes_missed_votes()) votes_.resize(parts.payroll.holders() - parts.population.size());
 }
 
 OffenceBook::Judged OffenceBook::judge(const RoundState& round) {
   Judged judged;
-  // Jail and a correlated penalty cannot be applied in part, so with them a draw decides on the whole penalty.
+  // Scale each penalty by the share of its offence. Jail and a correlated penalty cannot be applied in part, so with
+  // them a draw decides on the whole penalty instead.
   const bool is_divisible = penalties_.jail_rounds == 0 && penalties_.correlated.correlation == 0;
   for (const RoundOffence& offence : round.offences) {
     if (offence.is_drawn) judged.offenders.push_back(offence.holder);
-    if (!parts_.payroll.setup().slashing || !(is_divisible || offence.is_drawn)) continue;
+    const bool is_slashed = parts_.payroll.setup().slashing && (is_divisible || offence.is_drawn);
+    if (!is_slashed) continue;
     judged.slashed.push_back(with_penalty(offence, round.number));
     if (is_divisible) judged.slashed.back().fraction *= offence.share;
   }
@@ -53,37 +58,47 @@ incentive::Offence OffenceBook::with_penalty(const RoundOffence& offence, Round 
     return {offence.holder, penalties_.forgery.value_or(0), OffenceKind::forgery, round};
   if (offence.kind == RoundOffence::Kind::equivocation)
     return {offence.holder, penalties_.equivocation, OffenceKind::equivocation, round};
-  if (offence.kind == RoundOffence::Kind::wrong_update ||
-      (offence.failed_check && penalties_.wrong_result > penalties_.invalid_result))
+  // An invalid update that has also failed its check gets the higher of the two penalties.
+  const bool failed_check_costs_more = offence.failed_check && penalties_.wrong_result > penalties_.invalid_result;
+  if (offence.kind == RoundOffence::Kind::wrong_update || failed_check_costs_more)
     return {offence.holder, penalties_.wrong_result, OffenceKind::wrong_result, round};
   return {offence.holder, penalties_.invalid_result, OffenceKind::invalid_result, round};
 }
 
 void OffenceBook::count_misses(const RoundState& round) {
-  for (MinerIndex miner = 0; miner < first_miss_.size(); ++miner)
-    if (first_miss_[miner] == 0 && round.accepted_work[miner] < parts_.assigner.shards()[miner])
-      first_miss_[miner] = round.number;
-  const auto stakes = parts_.payroll.effective_stakes().subspan(parts_.population.size());
+  for (MinerIndex miner = 0; miner < first_miss_.size(); ++miner) {
+    if (first_miss_[miner] != 0) continue;
+    const bool has_missed = round.accepted_work[miner] < parts_.assigner.shards()[miner];
+    if (has_missed) first_miss_[miner] = round.number;
+  }
+  const auto validator_stakes = parts_.payroll.effective_stakes().subspan(parts_.population.size());
   for (std::uint32_t validator = 0; validator < votes_.size(); ++validator) {
-    if (stakes[validator] == 0) continue;  // It has no vote.
+    if (validator_stakes[validator] == 0) continue;  // It has no vote.
     Votes& votes = votes_[validator];
     ++votes.due;
-    if (!std::ranges::binary_search(round.missed_votes, validator)) continue;
-    if (votes.missed++ == 0) votes.first_miss = round.number;
+    const bool has_missed = std::ranges::binary_search(round.missed_votes, validator);
+    if (!has_missed) continue;
+    if (votes.missed == 0) votes.first_miss = round.number;
+    ++votes.missed;
   }
 }
 
 void OffenceBook::judge_downtime(Round round, Judged& judged) {
   if (!parts_.downtime) return;
-  // A miner that is still silent loses the reward for its weight, but is slashed only when it misses a time limit.
-  if (parts_.payroll.setup().rule->reads() == incentive::Evidence::weight)
+  // List the miners that are still silent as offenders, so that they lose the reward for their weight. They are slashed
+  // only when they miss a time limit.
+  const bool pays_for_weight = parts_.payroll.setup().rule->reads() == incentive::Evidence::weight;
+  if (pays_for_weight) {
     for (const MinerIndex miner : parts_.downtime->still_silent()) judged.offenders.push_back(miner);
-  for (const MinerIndex miner : parts_.downtime->end_epoch()) {
-    // An asynchronous assignment may time out after its miner has gone to jail.
+  }
+  const std::vector<MinerIndex> down = parts_.downtime->end_epoch();
+  for (const MinerIndex miner : down) {
+    // Skip a miner that is in jail. An asynchronous assignment may time out after its miner has gone there.
     if (parts_.setup.protocol.is_asynchronous() && !parts_.presence.is_admitted(miner)) continue;
     judged.offenders.push_back(miner);
     if (!penalties_.punishes_downtime()) continue;
-    const Round began = first_miss_.empty() || first_miss_[miner] == 0 ? round : first_miss_[miner];
+    const bool knows_first_miss = !first_miss_.empty() && first_miss_[miner] != 0;
+    const Round began = knows_first_miss ? first_miss_[miner] : round;
     judged.slashed.push_back({miner, penalties_.downtime, incentive::OffenceKind::downtime, began});
   }
   std::ranges::fill(first_miss_, 0);
@@ -91,11 +106,14 @@ void OffenceBook::judge_downtime(Round round, Judged& judged) {
 
 void OffenceBook::judge_votes(Judged& judged) {
   for (std::uint32_t validator = 0; validator < votes_.size(); ++validator) {
-    const auto [due, missed, began] = std::exchange(votes_[validator], {});
-    if (missed == 0 || static_cast<double>(missed) / static_cast<double>(due) <= penalties_.missed_share) continue;
+    const Votes votes = votes_[validator];
+    votes_[validator] = {};  // The next epoch begins.
+    if (votes.missed == 0) continue;
+    const double missed_share = static_cast<double>(votes.missed) / static_cast<double>(votes.due);
+    if (missed_share <= penalties_.missed_share) continue;
     const std::uint32_t holder = parts_.population.size() + validator;
     judged.offenders.push_back(holder);
-    judged.slashed.push_back({holder, penalties_.missed_votes, incentive::OffenceKind::missed_votes, began});
+    judged.slashed.push_back({holder, penalties_.missed_votes, incentive::OffenceKind::missed_votes, votes.first_miss});
   }
 }
 

@@ -32,7 +32,10 @@ class OffenceBook {
     void serialize(Archive& archive) { archive(due, missed, first_miss); }
   };
   [[nodiscard]] incentive::Offence with_penalty(const RoundOffence& offence, Round round) const;
+  /// Notes the round of each miner's first miss in the epoch, and counts the due and the missed votes of each
+  /// validator.
   void count_misses(const RoundState& round);
+  /// These two end an epoch. They add the miners and the validators that have missed too much to `judged`.
   void judge_downtime(Round round, Judged& judged);
   void judge_votes(Judged& judged);
 

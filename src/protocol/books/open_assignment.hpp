@@ -38,7 +38,8 @@ struct WorkRequest : Request {
   [[nodiscard]] bool is_overdue(VirtualTime time) const { return timeout && time >= later(sent, *timeout); }
   /// Whether the first responses end the request, as with a quorum.
   [[nodiscard]] bool takes_first_updates() const {
-    return condition != nullptr || (required > 0 && required < targets.size());
+    const bool has_quorum = required > 0 && required < targets.size();
+    return condition != nullptr || has_quorum;
   }
 
   struct Messages {
@@ -47,6 +48,7 @@ struct WorkRequest : Request {
   };
   /// Records a miner's work. It may run in parallel for different targets.
   void record(Assignments& assignments, std::size_t target, const OpenAssignment& open, const Messages& messages) {
+    // Write only to the arrays that are in use. The others are empty.
     if (!assignments.began.empty()) assignments.began[target] = messages.arrives;
     if (!work.empty()) work[target] = open;
     if (messages.departs == kNever) return;

@@ -19,7 +19,9 @@ class PaidLengths {
  public:
   /// Returns the number of units for all shards of a round. It is small enough that an epoch's sum fits in 64 bits.
   [[nodiscard]] static std::uint64_t units_of_round(std::uint64_t rounds_per_epoch) {
-    return std::clamp<std::uint64_t>((std::uint64_t{1} << 58) / rounds_per_epoch, 1, 1'000'000'000'000);
+    constexpr std::uint64_t kMaxUnitsOfEpoch = std::uint64_t{1} << 58;
+    constexpr std::uint64_t kMaxUnitsOfRound = 1'000'000'000'000;
+    return std::clamp<std::uint64_t>(kMaxUnitsOfEpoch / rounds_per_epoch, 1, kMaxUnitsOfRound);
   }
 
   /// \param work has the unequal work of the shards, and must outlive this object.
@@ -37,9 +39,10 @@ class PaidLengths {
   [[nodiscard]] std::span<const std::uint64_t> units() const { return units_; }
 
  private:
-  // Even the shortest shards get a unit, because some rewards ask whether a miner has worked at all.
   [[nodiscard]] std::uint64_t units_of(ShardRange shards) const {
-    const auto units = static_cast<std::uint64_t>(std::llround(work_->sum(shards) / total_flop_ * total_units_));
+    const double share = work_->sum(shards) / total_flop_;
+    const auto units = static_cast<std::uint64_t>(std::llround(share * total_units_));
+    // Give even the shortest shards a unit, because some rewards ask whether a miner has worked at all.
     return shards.count == 0 ? 0 : std::max<std::uint64_t>(1, units);
   }
 

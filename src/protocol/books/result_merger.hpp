@@ -54,9 +54,13 @@ class ResultMerger {
 [[nodiscard]] inline std::vector<std::uint64_t> expect_responses(const Workload& workload, const WorkPlan& plan,
                                                                  const Assignments& assignments) {
   if (ResultMerger* const merger = workload.merger()) return merger->expect(plan, assignments);
-  std::vector<std::uint64_t> bytes(assignments.first_updates.empty() ? 1 : assignments.size());
-  for (std::size_t i = 0; i < bytes.size(); ++i)
-    bytes[i] = (assignments.end_of(i) - assignments.first_update_of(i)) * workload.update_message_bytes();
+  // Return a single size if all assignments ask for equally many updates.
+  const bool are_all_equal = assignments.first_updates.empty();
+  std::vector<std::uint64_t> bytes(are_all_equal ? 1 : assignments.size());
+  for (std::size_t i = 0; i < bytes.size(); ++i) {
+    const std::size_t updates = assignments.end_of(i) - assignments.first_update_of(i);
+    bytes[i] = updates * workload.update_message_bytes();
+  }
   return bytes;
 }
 

@@ -14,21 +14,25 @@ namespace {
 // Records an offence for each miner with an invalid spare copy. A miner gets at most one such offence in a round, so it
 // is skipped if one of its chosen updates is invalid too: the aggregation will find that one.
 void note_invalid_copies(RunParts& parts, RoundState& round, std::span<const std::size_t> chosen) {
+  const auto is_invalid = [&](std::size_t update) { return !is_valid_update(round.updates.row(update)); };
   std::set<MinerIndex> offenders;
   for (std::size_t update = 0; update < round.plan.size(); ++update)
-    if (!is_valid_update(round.updates.row(update))) offenders.insert(round.plan.miner[update]);
+    if (is_invalid(update)) offenders.insert(round.plan.miner[update]);
   if (offenders.empty()) return;
   for (const std::size_t update : chosen)
-    if (!is_valid_update(round.updates.row(update))) offenders.erase(round.plan.miner[update]);
-  for (const MinerIndex miner : offenders) {
+    if (is_invalid(update)) offenders.erase(round.plan.miner[update]);
+  for (const MinerIndex miner : offenders)
     round.offences.push_back({.kind = RoundOffence::Kind::invalid_update, .holder = miner});
+
+  // Reject the invalid copies in the book, unless a majority has outvoted them already.
+  if (parts.setup.protocol.replication.take == Take::majority) return;
+  for (std::size_t update = 0; update < round.plan.size(); ++update) {
+    const bool is_rejected = offenders.contains(round.plan.miner[update]) && is_invalid(update);
+    if (is_rejected) parts.book.revise(round, update, {.outcome = WorkOutcome::rejected});
   }
-  if (parts.setup.protocol.replication.take == Take::majority) return;  // They have been outvoted.
-  for (std::size_t update = 0; update < round.plan.size(); ++update)
-    if (offenders.contains(round.plan.miner[update]) && !is_valid_update(round.updates.row(update)))
-      parts.book.revise(round, update, {.outcome = WorkOutcome::rejected});
 }
 
+// Returns the updates that agree with the chosen copy of their shards.
 std::vector<std::size_t> agreeing_copies(const RunParts& parts, const RoundState& round,
                                          std::span<const std::size_t> chosen) {
   std::map<std::uint64_t, std::size_t> winners;  // by first shard
@@ -42,12 +46,13 @@ std::vector<std::size_t> agreeing_copies(const RunParts& parts, const RoundState
   return agreeing;
 }
 
+// Merges the copies of each miner into one update. Copies that a majority has outvoted are left out.
 DeliveredCopies merge_copies(const RunParts& parts, const RoundState& round, std::span<const std::size_t> chosen) {
   DeliveredCopies copies{round.plan, round.updates};
   if (parts.setup.protocol.replication.take == Take::majority)
     keep_updates(copies.plan, copies.updates, agreeing_copies(parts, round, chosen));
   parts.aggregator.merge_miners(copies.plan, copies.updates);
-  // A merged range has the length of its parts together, and must not reach beyond the data.
+  // Move each merged range inside the data. It has the length of its parts together, and so may reach beyond the end.
   for (ShardRange& range : copies.plan.shards) {
     range.count = std::min(range.count, parts.workload.shards());
     range.first = std::min(range.first, parts.workload.shards() - range.count);

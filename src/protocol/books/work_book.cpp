@@ -11,12 +11,17 @@
 namespace stakemine::protocol {
 namespace {
 
+// Returns the records, with each range that wraps around to shard 0 split in two. \param shards is a round's total.
 std::vector<AssignmentRecord> with_split_ranges(std::span<const AssignmentRecord> records, std::uint64_t shards) {
   std::vector<AssignmentRecord> split;
   for (const AssignmentRecord& record : records) {
     const std::uint64_t until_end = std::min(record.shards.count, shards - record.shards.first);
-    split.emplace_back(record).shards.count = until_end;
-    if (until_end < record.shards.count) split.emplace_back(record).shards = {0, record.shards.count - until_end};
+    split.push_back(record);
+    split.back().shards.count = until_end;
+    const std::uint64_t wrapped = record.shards.count - until_end;
+    if (wrapped == 0) continue;
+    split.push_back(record);
+    split.back().shards = {.first = 0, .count = wrapped};
   }
   return split;
 }
@@ -29,7 +34,9 @@ double WorkBook::surviving_s() const {
 
 void WorkBook::excuse(MinerIndex miner) {
   excused_.resize(results_.size());
-  if (std::exchange(excused_[miner], 1) == 0) excused_miners_.push_back(miner);
+  if (excused_[miner] != 0) return;
+  excused_[miner] = 1;
+  excused_miners_.push_back(miner);
 }
 
 void WorkBook::enter(RoundState& round, const AssignmentRecord& record) {
@@ -60,8 +67,10 @@ void WorkBook::draw_sum(const RoundState& round, const AssignmentRecord& record)
 }
 
 void WorkBook::show_to(const WorkObservers& observers) {
-  for (WorkObserver* observer : observers)
-    if (auto* const of_records = dynamic_cast<RecordObserver*>(observer)) observers_.push_back(of_records);
+  for (WorkObserver* observer : observers) {
+    auto* const record_observer = dynamic_cast<RecordObserver*>(observer);
+    if (record_observer != nullptr) observers_.push_back(record_observer);
+  }
   is_observed_ = std::ranges::any_of(observers_, &RecordObserver::wants_assignments);
 }
 
@@ -86,28 +95,39 @@ void WorkBook::enter_counted(RoundState& round, std::size_t first, std::size_t e
 void WorkBook::revise(RoundState& round, std::size_t update, const Revision& revision) {
   const MinerIndex miner = round.plan.miner[update];
   const ShardRange shards = round.plan.shards[update];
+  const bool still_counts = revision.outcome == WorkOutcome::counted;
+  const bool is_rejected = revision.outcome == WorkOutcome::rejected;
   of_round_[WorkOutcome::counted] -= shards.count;
   of_round_[revision.outcome] += shards.count;
-  if (revision.outcome != WorkOutcome::counted) round.accepted_work[miner] -= shards.count;
-  if (revision.outcome != WorkOutcome::counted && paid_lengths_) paid_lengths_->refuse(miner, shards);
-  const bool is_missed = revision.is_missed;
-  if (is_missed && downtime_ != nullptr) downtime_->count_missed(miner, shards.count);
-  if (!is_missed && revision.outcome != WorkOutcome::counted && revision.outcome != WorkOutcome::rejected)
-    excuse(miner);
-  if (revision.outcome == WorkOutcome::rejected) tell_rejection_(miner);
+  if (!still_counts) {
+    round.accepted_work[miner] -= shards.count;
+    if (paid_lengths_) paid_lengths_->refuse(miner, shards);
+  }
+  if (revision.is_missed && downtime_ != nullptr) downtime_->count_missed(miner, shards.count);
+  const bool is_to_blame = revision.is_missed || is_rejected;
+  if (!still_counts && !is_to_blame) excuse(miner);
+  if (is_rejected) tell_rejection_(miner);
   if (lanes_ != nullptr) lanes_->revise(miner, shards, revision);
   if (!keeps_history()) return;
-  for (; indexed_ < records_.size(); ++indexed_)
-    by_range_.emplace(std::pair{records_[indexed_].miner, records_[indexed_].shards.first}, indexed_);
-  const auto [first, last] = by_range_.equal_range({miner, shards.first});
-  const auto found = std::find_if(first, last, [&](const auto& entry) {
-    return records_[entry.second].outcome == WorkOutcome::counted &&
-           records_[entry.second].shards.count == shards.count;
-  });
-  STAKEMINE_ASSERT(found != last, "only counted work is revised");
-  AssignmentRecord& record = records_[found->second];
-  record.is_missed = is_missed;
+  AssignmentRecord& record = counted_record(miner, shards);
+  record.is_missed = revision.is_missed;
   revision.apply_to(record);
+}
+
+AssignmentRecord& WorkBook::counted_record(MinerIndex miner, ShardRange shards) {
+  // Add the records that were entered since the last call to the index.
+  for (; indexed_ < records_.size(); ++indexed_) {
+    const AssignmentRecord& record = records_[indexed_];
+    by_range_.emplace(std::pair{record.miner, record.shards.first}, indexed_);
+  }
+  const auto is_match = [&](const auto& entry) {
+    const AssignmentRecord& record = records_[entry.second];
+    return record.outcome == WorkOutcome::counted && record.shards.count == shards.count;
+  };
+  const auto [first, last] = by_range_.equal_range({miner, shards.first});
+  const auto found = std::find_if(first, last, is_match);
+  STAKEMINE_ASSERT(found != last, "only counted work is revised");
+  return records_[found->second];
 }
 
 void WorkBook::Revision::apply_to(AssignmentRecord& record) const {
@@ -119,7 +139,8 @@ void WorkBook::Revision::apply_to(AssignmentRecord& record) const {
 void WorkBook::screen(const RoundState& round) {
   std::vector<MinerIndex> refused;
   for (const std::size_t update : round.aggregate.rejected) {
-    const MinerIndex miner = refused.emplace_back(round.plan.miner[update]);
+    const MinerIndex miner = round.plan.miner[update];
+    refused.push_back(miner);
     of_round_[WorkOutcome::counted] -= round.accepted_work[miner];
     of_round_[WorkOutcome::rejected] += round.accepted_work[miner];
     tell_rejection_(miner);
@@ -128,9 +149,10 @@ void WorkBook::screen(const RoundState& round) {
   useful_.reject(refused);
   lost_work_.reject(refused);
   if (lanes_ != nullptr && !refused.empty()) lanes_->screen(refused);
-  for (AssignmentRecord& record : records_)
-    if (record.outcome == WorkOutcome::counted && std::ranges::binary_search(refused, record.miner))
-      record.outcome = WorkOutcome::rejected;
+  for (AssignmentRecord& record : records_) {
+    if (record.outcome != WorkOutcome::counted) continue;
+    if (std::ranges::binary_search(refused, record.miner)) record.outcome = WorkOutcome::rejected;
+  }
 }
 
 void WorkBook::lose_round(RoundState& round) {
@@ -138,7 +160,8 @@ void WorkBook::lose_round(RoundState& round) {
   useful_.discard_round();
   lost_work_.discard_round();
   if (lanes_ != nullptr) lanes_->lose_round();
-  of_round_[WorkOutcome::lost] += std::exchange(of_round_[WorkOutcome::counted], 0U);
+  of_round_[WorkOutcome::lost] += of_round_[WorkOutcome::counted];
+  of_round_[WorkOutcome::counted] = 0;
   std::ranges::fill(round.accepted_work, 0U);
   if (paid_lengths_) paid_lengths_->clear();
   for (AssignmentRecord& record : records_)
@@ -146,17 +169,25 @@ void WorkBook::lose_round(RoundState& round) {
 }
 
 void WorkBook::close(Round round) {
-  for (std::size_t i = 0; i < of_run_.shards.size(); ++i) of_run_.shards[i] += std::exchange(of_round_.shards[i], 0U);
+  for (std::size_t outcome = 0; outcome < of_run_.shards.size(); ++outcome)
+    of_run_.shards[outcome] += of_round_.shards[outcome];
+  of_round_ = {};
   useful_.close_round();
   lost_work_.close_round();
+
+  // Pass the records to the scheduler, the observers and the history.
   if (scheduler_ != nullptr) scheduler_->assignments_ended(round, records_);
   for (RecordObserver* observer : observers_) observer->round_recorded(records_, observed_sums_);
   is_observed_ = std::ranges::any_of(observers_, &RecordObserver::wants_assignments);
   observed_sums_.clear();
   if (wraps_at_) records_ = with_split_ranges(records_, *wraps_at_);
   if (history_ != nullptr) history_->assignments_ended(round, records_);
-  if (history_ != nullptr && !requested_sums_.empty())
-    history_->assignments_ended(round, std::exchange(requested_sums_, {}));
+  if (history_ != nullptr && !requested_sums_.empty()) {
+    const std::vector<AssignmentRecord> sums = std::exchange(requested_sums_, {});
+    history_->assignments_ended(round, sums);
+  }
+
+  // Clear the members that describe the round.
   if (paid_lengths_) paid_lengths_->clear();
   for (const MinerIndex miner : excused_miners_) excused_[miner] = 0;
   excused_miners_.clear();

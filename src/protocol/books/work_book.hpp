@@ -115,6 +115,8 @@ class WorkBook {
 
  private:
   void excuse(MinerIndex miner);
+  /// Returns the miner's first counted record with these shards in this round. There must be one.
+  [[nodiscard]] AssignmentRecord& counted_record(MinerIndex miner, ShardRange shards);
 
   Downtime* downtime_;
   HistoryObserver* history_;

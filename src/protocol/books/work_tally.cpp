@@ -20,7 +20,8 @@ WorkTally::WorkTally(const MinerParts& miners, const Assigner& assigner, WorkBoo
       accepted_flops_(miners.population.size()) {}
 
 std::uint64_t WorkTally::entitled_shards(MinerIndex miner) const {
-  return std::max(assigner_.shards()[miner], static_cast<std::uint64_t>(std::ceil(assigner_.quota(miner))));
+  const auto rounded_quota = static_cast<std::uint64_t>(std::ceil(assigner_.quota(miner)));
+  return std::max(assigner_.shards()[miner], rounded_quota);
 }
 
 void WorkTally::count_awaited_extra(MinerIndex miner, std::uint64_t shards) {
@@ -32,31 +33,37 @@ void WorkTally::count_late_extra(MinerIndex miner, std::uint64_t shards) {
 }
 
 void WorkTally::count_accepted(const RoundState& round) {
-  if (std::exchange(counted_round_, round.number) == round.number) return;
+  if (counted_round_ == round.number) return;
+  counted_round_ = round.number;
   book_.lost_work().accept(round.plan);
   const Population& population = miners_.population;
   const Workload& workload = miners_.workload;
   UsefulTally& useful = book_.useful();
-  const bool has_numbers = workload.update_size() > 0;
+  const bool may_be_rejected = workload.update_size() > 0;
+  const auto is_finite = [](double number) { return std::isfinite(number); };
   const auto is_invalid = [&](std::size_t update) {
-    return round.updates.is_stored() &&
-           !std::ranges::all_of(round.updates.row(update), [](double number) { return std::isfinite(number); });
+    return round.updates.is_stored() && !std::ranges::all_of(round.updates.row(update), is_finite);
   };
+  // Look up the behaviour only when the group changes. The first value of `group` is no group's index.
   std::size_t group = population.groups.size();
-  bool is_honest = true;  // of that group
+  bool is_honest = true;
   for (std::size_t update = 0; update < round.plan.size(); ++update) {
     const MinerIndex miner = round.plan.miner[update];
-    if (std::exchange(group, population.group[miner]) != population.group[miner])
+    if (population.group[miner] != group) {
+      group = population.group[miner];
       is_honest = population.behavior(miner).is_honest();
+    }
     if (!is_honest && is_invalid(update)) continue;
     const double share = Miner{miners_, miner}.work_share(round);
-    const UsefulTally::Work done{share * static_cast<double>(round.plan.shards[update].count),
-                                 share * workload.flops(miner, round.plan.shards[update])};
+    const UsefulTally::Work done{.shards = share * static_cast<double>(round.plan.shards[update].count),
+                                 .flop = share * workload.flops(miner, round.plan.shards[update])};
     accepted_flops_[miner] += done.flop;
     useful.add_open(done.flop);
-    // A miner that only saves work sends what it has computed. All other dishonest miners forge their updates.
-    if (!is_honest && share == 1 && !round.is_paused_attacker(miner)) continue;
-    if (has_numbers) {
+    // Do not count a forged update as useful. A miner that only saves work sends what it has computed, but all other
+    // dishonest miners forge their updates.
+    const bool is_forged = !is_honest && share == 1 && !round.is_paused_attacker(miner);
+    if (is_forged) continue;
+    if (may_be_rejected) {
       useful.add_unless_rejected(miner, done);
     } else {
       useful.add(done);
@@ -70,15 +77,16 @@ void WorkTally::count_destroyed(const RoundState& round, std::size_t update, con
     book_.count_destroyed(held->booked_s(round.plan.miner[update], shards));
     return;
   }
-  // Without `accumulate`, the update is its miner's whole assignment.
+  // Count the time of the miner's whole assignment. Without `accumulate`, the update is all of it.
   const Miner miner{miners_, round.plan.miner[update]};
-  book_.count_destroyed(miner.effort(miner.assignment(shards, miner.work_share(round)), round.number).compute_s);
+  const AssignedWork work = miner.assignment(shards, miner.work_share(round));
+  book_.count_destroyed(miner.effort(work, round.number).compute_s);
 }
 
 void WorkTally::report(RunOutcome& outcome) const {
   outcome.shards = shards_assigned_;
   outcome.shortfalls = shortfalls_;
-  // A run's time leaves out a round in which it has failed.
+  // Subtract the work of a round in which the run has failed, because the run's time leaves that round out too.
   outcome.work_flops = std::max(0.0, tree_sum(accepted_flops_) - book_.useful().open_flop());
 }
 
