@@ -15,7 +15,9 @@ void LiveErrand::enter(State next) {
 }
 
 void LiveErrand::run(Workload& workload, const std::function<void(Step)>& on_step) {
-  if (State expected = State::waiting; !state.compare_exchange_strong(expected, State::serving)) return;
+  // Claim the errand. This fails if another copy of the request or withdraw() has come first.
+  State expected = State::waiting;
+  if (!state.compare_exchange_strong(expected, State::serving)) return;
   started_ns = now_ns();
   try {
     on_step(Step::before_serving);
@@ -34,8 +36,10 @@ void LiveErrand::run(Workload& workload, const std::function<void(Step)>& on_ste
 
 void LiveErrand::save_memory(Workload& workload) {
   auto* const model = as_model_workload(workload);
-  if (Archive saved; workload.compute_has_effects() && model != nullptr && model->serialize_miner(node, saved))
-    memory_before = std::move(saved).bytes();
+  if (!workload.compute_has_effects() || model == nullptr) return;
+  Archive saved;
+  const bool is_saved = model->serialize_miner(node, saved);
+  if (is_saved) memory_before = std::move(saved).bytes();
 }
 
 void LiveErrand::undo(Workload& workload) const {
@@ -49,10 +53,12 @@ void LiveErrand::compute_again(Workload& workload) {
   compute(values);
 }
 
-// A computation that stops halfway must leave no trace in its miner's memory.
 void LiveErrand::compute_unless_cancelled(Workload& workload) {
   save_memory(workload);
-  const Interruptible scope{memory_before || !workload.compute_has_effects() ? &is_cancelled : Interruptible::flag()};
+  // Let a cancellation interrupt the computation only if that can be undone. A computation that stops halfway must
+  // leave no trace in its miner's memory.
+  const bool can_be_undone = memory_before || !workload.compute_has_effects();
+  const Interruptible scope{can_be_undone ? &is_cancelled : Interruptible::flag()};
   try {
     compute(values);
     has_computed = true;
@@ -63,6 +69,7 @@ void LiveErrand::compute_unless_cancelled(Workload& workload) {
 }
 
 bool LiveErrand::withdraw() {
+  // Drop the errand if no node has claimed it yet.
   if (State expected = State::waiting; state.compare_exchange_strong(expected, State::dropped)) return false;
   state.wait(State::serving);
   return true;

@@ -63,6 +63,7 @@ struct LiveErrand {
   [[nodiscard]] bool withdraw();
 
  private:
+  /// Fills `memory_before`, so that undo() can restore it.
   void save_memory(Workload& workload);
   void compute_unless_cancelled(Workload& workload);
   void enter(State next);

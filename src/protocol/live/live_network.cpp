@@ -11,12 +11,23 @@
 namespace stakemine::protocol {
 namespace {
 
+// Counts a cancelled computation if it has waited for a thread for 1 ms or more, and for at least a fifth of the real
+// time since it was posted.
 void count_wait_for_thread(const LiveErrand& errand, bool has_begun, const RealTime& time) {
-  constexpr std::int64_t kLeastWait_ns = 1'000'000, kShareDivisor = 5;
-  if (time.waits_for_threads == nullptr || !errand.compute || errand.copies == 0) return;
+  constexpr std::int64_t kLeastWait_ns = 1'000'000;
+  constexpr std::int64_t kShareDivisor = 5;
+  const bool was_posted = errand.copies > 0;
+  if (time.waits_for_threads == nullptr || !errand.compute || !was_posted) return;
   const std::int64_t spent_ns = now_ns() - errand.posted_ns;
   const std::int64_t waited_ns = has_begun ? errand.started_ns - errand.posted_ns : spent_ns;
-  if (waited_ns >= kLeastWait_ns && waited_ns >= spent_ns / kShareDivisor) ++*time.waits_for_threads;
+  const bool has_waited_long = waited_ns >= kLeastWait_ns && waited_ns >= spent_ns / kShareDivisor;
+  if (has_waited_long) ++*time.waits_for_threads;
+}
+
+// Whether the errand's message in this direction uses the network.
+bool live_message_travels(const LiveErrand& errand, network::Direction direction) {
+  if (direction == network::Direction::to_node) return requests_travel(errand.travelling);
+  return responses_travel(errand.travelling);
 }
 
 }  // namespace
@@ -31,17 +42,18 @@ LiveNetwork::LiveNetwork(RunParts& parts, TimerQueue& timers, std::function<void
 
 Duration LiveNetwork::link_time(const LiveErrand& errand, network::Direction direction) const {
   if (!parts_.setup.real_time->spends_time()) return {};
-  const auto bytes = direction == network::Direction::to_node
-                         ? Population::LinkBytes{.to_node = static_cast<double>(errand.bytes)}
-                         : Population::LinkBytes{.from_node = static_cast<double>(errand.response_bytes)};
-  return duration_from_seconds(
-      parts_.population.latency_s[errand.node] +
-      own_link_s(parts_.population, errand.tcp.value_or(parts_.setup.tcp), errand.node, bytes));
+  Population::LinkBytes bytes{};
+  if (direction == network::Direction::to_node) {
+    bytes.to_node = static_cast<double>(errand.bytes);
+  } else {
+    bytes.from_node = static_cast<double>(errand.response_bytes);
+  }
+  const double link_s = own_link_s(parts_.population, errand.tcp.value_or(parts_.setup.tcp), errand.node, bytes);
+  return duration_from_seconds(parts_.population.latency_s[errand.node] + link_s);
 }
 
 LiveNetwork::Passage LiveNetwork::carry(const LiveErrand& errand, network::Direction direction, VirtualTime departure) {
-  const bool is_request = direction == network::Direction::to_node;
-  if (!(is_request ? requests_travel(errand.travelling) : responses_travel(errand.travelling))) return {departure};
+  if (!live_message_travels(errand, direction)) return {departure};
   const RealTime& time = *parts_.setup.real_time;
   const Duration takes = link_time(errand, direction);
   network::MessageFaults* const faults = parts_.setup.messages;
@@ -56,24 +68,27 @@ LiveNetwork::Passage LiveNetwork::carry(const LiveErrand& errand, network::Direc
 void LiveNetwork::send_all(std::span<const Handle> errands, const network::SendingOrder& order) {
   std::vector<VirtualTime> departures(errands.size(), timers_.now());
   if (has_queue() && requests_travel(errands.front()->travelling)) queue_.send_all(timers_.now(), order, departures);
-  // Threads serve the requests in the order in which they leave. So that the same nodes do not always wait, the first
-  // one moves on by the golden ratio each time.
-  constexpr std::uint64_t kGoldenStep = 0x9E3779B9;  // of 2^32
-  if (errands.size() > 1) first_share_ = (first_share_ + kGoldenStep) & 0xFFFFFFFF;
-  const std::size_t first = first_share_ * errands.size() >> 32;
+  // Begin at another errand in each call, by moving on by the golden ratio. Threads serve the requests in the order in
+  // which they leave, so the same nodes would otherwise always wait.
+  constexpr int kShareBits = 32;  // A share is a fraction of 2^32.
+  constexpr std::uint64_t kShareMask = 0xFFFFFFFF;
+  constexpr std::uint64_t kGoldenStep = 0x9E3779B9;
+  if (errands.size() > 1) first_share_ = (first_share_ + kGoldenStep) & kShareMask;
+  const std::size_t first = (first_share_ * errands.size()) >> kShareBits;
   for (std::size_t step = 0; step < errands.size(); ++step) {
-    const std::size_t i = (first + step) % errands.size();
-    depart(errands[i], departures[i]);
+    const std::size_t index = (first + step) % errands.size();
+    depart(errands[index], departures[index]);
   }
 }
 
 void LiveNetwork::depart(const Handle& errand, VirtualTime departure) {
-  errand->id = ++errands_;
+  ++errands_;
+  errand->id = errands_;
   errand->sent = timers_.now();
   errand->departed = departure;
   if (parts_.setup.messages != nullptr) errand->leader = parts_.setup.messages->leader();
-  if (QueueTimes* const times = parts_.setup.real_time->queue_times; times != nullptr && has_queue())
-    times->note_request(errand->node, errand->tag, departure - errand->sent);
+  QueueTimes* const times = parts_.setup.real_time->queue_times;
+  if (times != nullptr && has_queue()) times->note_request(errand->node, errand->tag, departure - errand->sent);
   const Passage passage = carry(*errand, network::Direction::to_node, departure);
   errand->is_under_way = passage.arrival != kNever;
   if (passage.arrival == errand->sent) {
@@ -84,7 +99,11 @@ void LiveNetwork::depart(const Handle& errand, VirtualTime departure) {
 }
 
 void LiveNetwork::deliver_at_once() {
-  for (; !at_once_.empty(); at_once_.pop_front()) deliver(at_once_.front().first, at_once_.front().second);
+  while (!at_once_.empty()) {
+    const auto& [errand, passage] = at_once_.front();
+    deliver(errand, passage);
+    at_once_.pop_front();
+  }
 }
 
 void LiveNetwork::deliver(const Handle& errand, const Passage& passage) {
@@ -96,7 +115,8 @@ void LiveNetwork::deliver(const Handle& errand, const Passage& passage) {
     const std::lock_guard lock{mutex_};
     posted_.emplace(errand->id, errand);
   }
-  for (std::uint8_t copy = 0; copy < passage.copies && !replays(); ++copy) post_(*errand);
+  if (replays()) return;  // A replay has no mailboxes.
+  for (std::uint8_t copy = 0; copy < passage.copies; ++copy) post_(*errand);
 }
 
 bool LiveNetwork::take_reply(std::uint64_t id, VirtualTime finished) {
@@ -106,8 +126,11 @@ bool LiveNetwork::take_reply(std::uint64_t id, VirtualTime finished) {
   const bool is_first = !errand->is_collected;
   collect(*errand);
   if (is_first && !errand->is_cancelled) respond(errand, finished);
-  if (++errand->replies > 1) ++provoked_.duplicates;
+  ++errand->replies;
+  if (errand->replies > 1) ++provoked_.duplicates;
   if (errand->replies < errand->copies) return true;
+
+  // Forget the errand. The node has handled all copies of the request, and so refers to it no more.
   show_delivery(*errand, network::Direction::to_node, errand->began);
   if (errand->is_cancelled && errand->done == kNever) ++provoked_.late;
   const std::lock_guard lock{mutex_};
@@ -115,33 +138,40 @@ bool LiveNetwork::take_reply(std::uint64_t id, VirtualTime finished) {
   return true;
 }
 
-// The response leaves when both the real and the simulated work are done.
 void LiveNetwork::respond(const Handle& errand, VirtualTime finished) {
   const std::optional<Duration> busy = errand->busy;
   errand->is_under_way = false;
   if (!busy) return;
-  const VirtualTime ready = std::max(finished, later(errand->began, std::max(*busy, Duration{1})));
-  // A response that does not travel only marks the end of a transfer, also to a node that is down.
+  // The response is ready when both the real and the simulated work are done.
+  const VirtualTime simulated_end = later(errand->began, std::max(*busy, Duration{1}));
+  const VirtualTime ready = std::max(finished, simulated_end);
+  // Apply the node's outages only to a response that travels. Any other only marks the end of a transfer, also to a
+  // node that is down.
   const bool travels = responses_travel(errand->travelling);
   errand->done = travels ? parts_.faults.work(errand->node, errand->sent, ready, {}).done : ready;
   if (errand->done == kNever) return;
   const Passage passage = carry(*errand, network::Direction::to_hub, errand->done);
   const VirtualTime arrival = std::max(passage.arrival, timers_.reached());
+  // Drop the response if the node fails before it has arrived.
   if (travels && parts_.faults.fails_at(errand->node, errand->sent) < arrival) return;
   errand->is_under_way = arrival != kNever;
   for (std::uint8_t copy = 0; copy < passage.copies; ++copy)
-    timers_.at(arrival, [this, errand, passage](VirtualTime due) {
-      if (++errand->responses == passage.copies) show_delivery(*errand, network::Direction::to_hub, due);
-      if (errand->responses == 1) {
-        queue_response(errand, due);
-        return;
-      }
-      ++provoked_.duplicates;
-    });
+    timers_.at(arrival, [this, errand, passage](VirtualTime due) { receive_copy(errand, passage, due); });
 }
 
-// As in virtual time, only the asynchronous coordinator spends time on a response for which it no longer waits.
+void LiveNetwork::receive_copy(const Handle& errand, const Passage& passage, VirtualTime arrival) {
+  ++errand->responses;
+  if (errand->responses == passage.copies) show_delivery(*errand, network::Direction::to_hub, arrival);
+  if (errand->responses == 1) {
+    queue_response(errand, arrival);
+  } else {
+    ++provoked_.duplicates;
+  }
+}
+
 void LiveNetwork::queue_response(const Handle& errand, VirtualTime arrival) {
+  // Skip the queue if the response costs no time. As in virtual time, only the asynchronous coordinator spends time on
+  // a response for which it no longer waits.
   const bool is_ignored = errand->is_cancelled && !parts_.setup.protocol.is_asynchronous();
   if (!has_queue() || is_ignored || !responses_travel(errand->travelling)) {
     hand_over(*errand, arrival);
@@ -149,8 +179,9 @@ void LiveNetwork::queue_response(const Handle& errand, VirtualTime arrival) {
   }
   QueueTimes* const times = parts_.setup.real_time->queue_times;
   if (times != nullptr) times->note_response(errand->node, errand->tag, arrival);
-  timers_.at(queue_.receive(arrival, times != nullptr ? &times->depth() : nullptr),
-             [this, errand](VirtualTime handled) { hand_over(*errand, handled); });
+  network::QueueDepth* const depth = times != nullptr ? &times->depth() : nullptr;
+  const VirtualTime handled = queue_.receive(arrival, depth);
+  timers_.at(handled, [this, errand](VirtualTime due) { hand_over(*errand, due); });
 }
 
 void LiveNetwork::hand_over(LiveErrand& errand, VirtualTime arrival) {
@@ -161,36 +192,48 @@ void LiveNetwork::hand_over(LiveErrand& errand, VirtualTime arrival) {
 
 void LiveNetwork::show_delivery(const LiveErrand& errand, network::Direction direction, VirtualTime arrival) const {
   if (recording_ == nullptr || !recording_->on_delivery) return;
-  const bool is_request = direction == network::Direction::to_node;
-  if (!(is_request ? requests_travel(errand.travelling) : responses_travel(errand.travelling))) return;
-  recording_->on_delivery({.node = errand.node,
+  if (!live_message_travels(errand, direction)) return;
+  DeliveredMessage message{.node = errand.node,
                            .tag = errand.tag,
                            .link_time = link_time(errand, direction),
-                           .is_request = is_request,
-                           .ready = is_request ? errand.sent : later(errand.began, *errand.busy),
-                           .departure = is_request ? errand.departed : errand.done,
+                           .is_request = direction == network::Direction::to_node,
                            .arrival = arrival,
-                           .copies = is_request ? errand.replies : errand.responses,
-                           .leader = errand.leader});
+                           .leader = errand.leader};
+  if (message.is_request) {
+    message.ready = errand.sent;
+    message.departure = errand.departed;
+    message.copies = errand.replies;
+  } else {
+    message.ready = later(errand.began, *errand.busy);
+    message.departure = errand.done;
+    message.copies = errand.responses;
+  }
+  recording_->on_delivery(message);
 }
 
 bool LiveNetwork::decide(Recording::Kind kind, const LiveErrand& errand, bool value) {
-  return recording_ == nullptr ? value : recording_->decide({kind, errand.id, value ? 1U : 0U}) != 0;
+  if (recording_ == nullptr) return value;
+  const Recording::Entry entry{.kind = kind, .subject = errand.id, .value = value ? 1U : 0U};
+  return recording_->decide(entry) != 0;
 }
 
 void LiveNetwork::replay_serving(LiveErrand& errand) const {
-  if (replays() && errand.state.exchange(LiveErrand::State::finished) == LiveErrand::State::waiting &&
-      errand.is_served_by_node)
-    errand.busy = errand.serve(errand.began);
+  if (!replays()) return;
+  const LiveErrand::State before = errand.state.exchange(LiveErrand::State::finished);
+  if (before == LiveErrand::State::waiting && errand.is_served_by_node) errand.busy = errand.serve(errand.began);
 }
 
 void LiveNetwork::collect(LiveErrand& errand) {
-  if (std::exchange(errand.is_collected, true)) return;
+  if (errand.is_collected) return;
+  errand.is_collected = true;
   replay_serving(errand);
-  errand.state.wait(LiveErrand::State::computing);
+  errand.state.wait(LiveErrand::State::computing);  // This blocks for as long as the node computes.
   if (errand.failure) std::rethrow_exception(errand.failure);
-  if (recording_ == nullptr || !errand.compute || !decide(Recording::Kind::computed, errand, errand.has_computed))
-    return;
+
+  // Record the hash of a finished computation. A replay computes the result again, and compares the hashes.
+  if (recording_ == nullptr || !errand.compute) return;
+  const bool has_computed = decide(Recording::Kind::computed, errand, errand.has_computed);
+  if (!has_computed) return;
   if (replays()) errand.compute_again(parts_.workload);
   recording_->witness({Recording::Kind::update, errand.node, hash_numbers(errand.values)});
 }
@@ -198,39 +241,50 @@ void LiveNetwork::collect(LiveErrand& errand) {
 void LiveNetwork::cancel(const Handle& errand) {
   errand->is_cancelled = true;
   if (errand->is_collected) return;
-  const bool has_begun = !replays() && errand->withdraw();
-  if (!replays()) count_wait_for_thread(*errand, has_begun, *parts_.setup.real_time);
-  if (!decide(Recording::Kind::served, *errand, has_begun)) {
-    errand->is_collected = true;
+  // Find out whether the node has begun. A replay reads that from the recording.
+  bool has_begun = false;
+  if (!replays()) {
+    has_begun = errand->withdraw();
+    count_wait_for_thread(*errand, has_begun, *parts_.setup.real_time);
+  }
+  has_begun = decide(Recording::Kind::served, *errand, has_begun);
+  if (!has_begun) {
+    errand->is_collected = true;  // The node will write nothing.
     return;
   }
   replay_serving(*errand);
-  if (recording_ != nullptr)
-    recording_->witness({Recording::Kind::busy, errand->node,
-                         static_cast<std::uint64_t>(errand->busy.value_or(Duration::max()).count())});
-  unsettled_.push_back(errand);
+  if (recording_ != nullptr) {
+    const Duration busy = errand->busy.value_or(Duration::max());
+    recording_->witness({Recording::Kind::busy, errand->node, static_cast<std::uint64_t>(busy.count())});
+  }
+  unsettled_.push_back(errand);  // Its computation may still run.
 }
 
-// The simulated work goes on while the real one waits.
 void LiveNetwork::note_wait_for_thread(const LiveErrand& errand) const {
-  if (errand.node >= parts_.population.size()) return;
-  Duration wait{};
+  const bool is_miner = errand.node < parts_.population.size();
+  if (!is_miner) return;
+  Duration delay{};
   if (!replays() && errand.copies > 0) {
-    const Duration real{(errand.started_ns != 0 ? errand.started_ns : now_ns()) - errand.posted_ns};
-    const VirtualTime simulated = later(errand.began, errand.busy.value_or(Duration{0}));
-    wait = std::clamp(std::min(errand.done, timers_.now()) - simulated, Duration{0},
-                      duration_from_seconds(seconds(real) / parts_.setup.real_time->factor()));
+    const std::int64_t waited_until_ns = errand.started_ns != 0 ? errand.started_ns : now_ns();
+    const Duration real_wait{waited_until_ns - errand.posted_ns};
+    const Duration wait = duration_from_seconds(seconds(real_wait) / parts_.setup.real_time->factor());
+    // Count the wait only as far as the errand has outlasted its simulated work, which goes on during the wait.
+    const VirtualTime simulated_end = later(errand.began, errand.busy.value_or(Duration{0}));
+    const Duration overrun = std::min(errand.done, timers_.now()) - simulated_end;
+    delay = std::clamp(overrun, Duration{0}, wait);
   }
-  parts_.path.note_wait_for_thread(errand.node, wait);
+  parts_.path.note_wait_for_thread(errand.node, delay);
 }
 
 void LiveNetwork::empty_queue() {
   queue_.drop_after(timers_.now());
-  if (QueueTimes* const times = parts_.setup.real_time->queue_times) times->depth().drop_after(timers_.now());
+  QueueTimes* const times = parts_.setup.real_time->queue_times;
+  if (times != nullptr) times->depth().drop_after(timers_.now());
 }
 
 void LiveNetwork::settle() {
-  for (const Handle& errand : std::exchange(unsettled_, {})) collect(*errand);
+  const std::vector<Handle> errands = std::exchange(unsettled_, {});
+  for (const Handle& errand : errands) collect(*errand);
 }
 
 void LiveNetwork::abandon() {

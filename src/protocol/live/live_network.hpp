@@ -51,19 +51,30 @@ class LiveNetwork {
     VirtualTime arrival = kNever;
     std::uint8_t copies = 1;
   };
+  /// Returns how long the message takes alone on its node's link, without faults.
   [[nodiscard]] Duration link_time(const LiveErrand& errand, network::Direction direction) const;
+  /// Draws and counts the faults of the message. Returns when it arrives, and in how many copies.
   [[nodiscard]] Passage carry(const LiveErrand& errand, network::Direction direction, VirtualTime departure);
+  /// Sends the request, and schedules its delivery.
   void depart(const Handle& errand, VirtualTime departure);
+  /// Puts each copy of a request that has arrived into its node's mailbox.
   void deliver(const Handle& errand, const Passage& passage);
+  /// Sends the node's response, if it has one. \param finished is when its real work ended.
   void respond(const Handle& errand, VirtualTime finished);
+  /// Handles a copy of the response that has arrived. Only the first is passed on.
+  void receive_copy(const Handle& errand, const Passage& passage, VirtualTime arrival);
+  /// Calls hand_over() when the coordinator's queue has handled the response.
   void queue_response(const Handle& errand, VirtualTime arrival);
   void hand_over(LiveErrand& errand, VirtualTime arrival);
+  /// Describes a message whose last copy has been handled to Recording::on_delivery.
   void show_delivery(const LiveErrand& errand, network::Direction direction, VirtualTime arrival) const;
   [[nodiscard]] bool has_queue() const { return queue_.message_time() > Duration{0}; }
+  /// In a replay, calls `serve` for the node, at most once.
   void replay_serving(LiveErrand& errand) const;
   /// Takes over what the node has written, once.
   void collect(LiveErrand& errand);
   [[nodiscard]] bool replays() const { return recording_ != nullptr && recording_->replays(); }
+  /// Records a value that timing has decided, and returns it. A replay returns the recorded one instead.
   [[nodiscard]] bool decide(Recording::Kind kind, const LiveErrand& errand, bool value);
 
   RunParts& parts_;

@@ -25,20 +25,26 @@ class LiveNodes final : public engine::ActorGroup {
 
   void receive(const engine::Message& message, engine::Context& context) override {
     LiveErrand& errand = *message.body.as<Order>().errand;
-    errand.run(workload_, [this, &errand](LiveErrand::Step step) {
-      if (step == LiveErrand::Step::after_computing) computing_.fetch_sub(1, std::memory_order_relaxed);
-      if (recording_ != nullptr && recording_->between_steps)
-        recording_->between_steps(errand.id, static_cast<unsigned>(step));
-      if (step == LiveErrand::Step::before_computing && computing_.fetch_add(1, std::memory_order_relaxed) > 0)
-        overlapping_.fetch_add(1, std::memory_order_relaxed);
-    });
-    context.send(kCoordinator, static_cast<std::uint32_t>(MessageKind::response),
-                 engine::Body::of(Reply{errand.id, context.now()}), errand.response_bytes);
+    errand.run(workload_, [this, &errand](LiveErrand::Step step) { on_step(errand, step); });
+    const Reply reply{errand.id, context.now()};
+    context.send(kCoordinator, static_cast<std::uint32_t>(MessageKind::response), engine::Body::of(reply),
+                 errand.response_bytes);
   }
   /// The number of computations that began while another one ran.
   [[nodiscard]] std::uint64_t overlapping() const { return overlapping_.load(std::memory_order_relaxed); }
 
  private:
+  /// Calls Recording::between_steps, and counts the computations that overlap. That call is no part of a computation.
+  void on_step(const LiveErrand& errand, LiveErrand::Step step) {
+    if (step == LiveErrand::Step::after_computing) computing_.fetch_sub(1, std::memory_order_relaxed);
+    if (recording_ != nullptr && recording_->between_steps)
+      recording_->between_steps(errand.id, static_cast<unsigned>(step));
+    if (step == LiveErrand::Step::before_computing) {
+      const int others = computing_.fetch_add(1, std::memory_order_relaxed);
+      if (others > 0) overlapping_.fetch_add(1, std::memory_order_relaxed);
+    }
+  }
+
   Workload& workload_;
   const Recording* recording_;
   std::atomic<int> computing_{0};

@@ -19,28 +19,38 @@ LiveNetwork::Handle LivePost::open(Conversation& conversation, const Errand& err
   live->is_served_by_node = errand.is_served_by_node;
   live->serve = [&conversation, errand](VirtualTime arrival) { return conversation.serve(errand, arrival); };
   live->compute = conversation.computation(errand);
-  live->on_response = [this, &conversation, errand](const LiveErrand& own, VirtualTime arrival) {
-    if (own.is_cancelled) {
-      conversation.on_late_response(errand, *this, arrival);
-      return;
-    }
-    ++traffic_.messages;
-    traffic_.bytes += static_cast<double>(own.response_bytes);
-    conversation.on_response(close(conversation, errand.slot), *this, arrival);
-    end_if_complete(arrival);
+  live->on_response = [this, &conversation, errand](const LiveErrand& answered, VirtualTime arrival) {
+    take_response(conversation, errand, answered, arrival);
   };
-  engine::TimerId deadline;
-  if (errand.timeout)
-    deadline =
-        timers_.at(later(timers_.now(), *errand.timeout), [this, &conversation, slot = errand.slot](VirtualTime due) {
-          conversation.on_overdue(close(conversation, slot), *this, due);
-          end_if_complete(due);
-        });
+  const engine::TimerId deadline = set_deadline(conversation, errand);
   const bool is_new = open_.emplace(Key{&conversation, errand.slot}, Open{errand, live, deadline}).second;
   STAKEMINE_ASSERT(is_new, "a slot has one errand at a time");
   ++traffic_.messages;
   traffic_.bytes += static_cast<double>(errand.bytes);
   return live;
+}
+
+engine::TimerId LivePost::set_deadline(Conversation& conversation, const Errand& errand) {
+  if (!errand.timeout) return {};
+  const auto on_deadline = [this, &conversation, slot = errand.slot](VirtualTime due) {
+    const Errand overdue = close(conversation, slot);
+    conversation.on_overdue(overdue, *this, due);
+    end_if_complete(due);
+  };
+  return timers_.at(later(timers_.now(), *errand.timeout), on_deadline);
+}
+
+void LivePost::take_response(Conversation& conversation, const Errand& errand, const LiveErrand& live,
+                             VirtualTime arrival) {
+  if (live.is_cancelled) {
+    conversation.on_late_response(errand, *this, arrival);
+    return;
+  }
+  ++traffic_.messages;
+  traffic_.bytes += static_cast<double>(live.response_bytes);
+  const Errand answered = close(conversation, errand.slot);
+  conversation.on_response(answered, *this, arrival);
+  end_if_complete(arrival);
 }
 
 void LivePost::send(Conversation& conversation, std::span<const Errand> errands) {
@@ -58,25 +68,29 @@ Errand LivePost::close(Conversation& conversation, std::uint32_t slot) {
   network_.note_wait_for_thread(live);
   ended.errand.really_done = live.done;
   if (!live.compute) return ended.errand;
+  // Pass on the result if the node was done in time. Otherwise undo a real computation that has ended nevertheless: it
+  // may have been faster than the miner that it stands for.
   if (live.done <= timers_.now()) {
     std::vector<double> values = std::exchange(live.values, {});
     conversation.take_values(ended.errand, values);
   } else if (live.is_collected && conversation.undoes_unfinished_work()) {
-    live.undo(workload_);  // The real computation may have been faster than the miner that it stands for.
+    live.undo(workload_);
   }
   return ended.errand;
 }
 
 std::optional<VirtualTime> LivePost::cancel(Conversation& conversation, std::uint32_t slot) {
-  return open_.contains({&conversation, slot}) ? close(conversation, slot).really_done : std::nullopt;
+  if (!open_.contains({&conversation, slot})) return std::nullopt;
+  return close(conversation, slot).really_done;
 }
 
 void LivePost::remind(const Reminder& reminder) {
-  reminders_.push_back(
-      timers_.at(std::max(reminder.due, timers_.reached()), [this, key = reminder.key](VirtualTime now) {
-        awaited()->on_reminder(key, *this, now);
-        end_if_complete(now);
-      }));
+  const auto on_due = [this, key = reminder.key](VirtualTime now) {
+    awaited()->on_reminder(key, *this, now);
+    end_if_complete(now);
+  };
+  const VirtualTime due = std::max(reminder.due, timers_.reached());
+  reminders_.push_back(timers_.at(due, on_due));
 }
 
 void LivePost::check_soon() {
@@ -84,7 +98,8 @@ void LivePost::check_soon() {
 }
 
 void LivePost::drop_reminders() {
-  for (const engine::TimerId reminder : std::exchange(reminders_, {})) timers_.cancel(reminder);
+  const std::vector<engine::TimerId> reminders = std::exchange(reminders_, {});
+  for (const engine::TimerId reminder : reminders) timers_.cancel(reminder);
 }
 
 }  // namespace stakemine::protocol

@@ -45,7 +45,12 @@ class LivePost final : public Post {
   using Key = std::pair<const Conversation*, std::uint32_t>;  // only for finding an errand, so its order has no effect
 
   void drop_reminders() override;
+  /// Makes the record of an errand, starts its deadline and counts its request. It sends nothing yet.
   [[nodiscard]] LiveNetwork::Handle open(Conversation& conversation, const Errand& errand);
+  /// Sets the timer that ends the errand when it is overdue, if it has a timeout.
+  [[nodiscard]] engine::TimerId set_deadline(Conversation& conversation, const Errand& errand);
+  /// Passes a response to the conversation, and ends its errand if that is still open.
+  void take_response(Conversation& conversation, const Errand& errand, const LiveErrand& live, VirtualTime arrival);
   /// Ends the wait for an open errand, and returns it.
   Errand close(Conversation& conversation, std::uint32_t slot);
 

@@ -13,8 +13,10 @@ std::uint64_t recorded_value(VirtualTime time) {
   return static_cast<std::uint64_t>(time.time_since_epoch().count());
 }
 
+// The inverse of recorded_value(). It limits the time to just before kNever.
 VirtualTime recorded_time(std::uint64_t value) {
-  return VirtualTime{Duration{static_cast<Duration::rep>(std::min(value, recorded_value(kNever) - 1))}};
+  const std::uint64_t time_ns = std::min(value, recorded_value(kNever) - 1);
+  return VirtualTime{Duration{static_cast<Duration::rep>(time_ns)}};
 }
 
 }  // namespace
@@ -36,9 +38,9 @@ LiveRun::LiveRun(RunParts& parts, RoundState& round, engine::ActorGroup& coordin
 
 void LiveRun::add_actors(engine::Program& program) {
   const ValidatorPopulation* const validators = parts_.setup.validators;
+  const auto validator_count = validators != nullptr ? validators->size() : 0;
   program.add(1, *this, engine::Placement::coordinator_thread);
-  program.add(parts_.population.size() + (validators != nullptr ? validators->size() : 0), nodes_,
-              engine::Placement::arena);
+  program.add(parts_.population.size() + validator_count, nodes_, engine::Placement::arena);
 }
 
 bool LiveRun::replay() {
@@ -54,7 +56,8 @@ bool LiveRun::replay() {
 }
 
 VirtualTime LiveRun::from_real(VirtualTime real) const {
-  return VirtualTime{duration_from_seconds(seconds(real) / parts_.setup.real_time->factor()) + skipped_};
+  const Duration elapsed = duration_from_seconds(seconds(real) / parts_.setup.real_time->factor());
+  return VirtualTime{elapsed + skipped_};
 }
 
 void LiveRun::start(engine::Context& context) {
@@ -68,16 +71,17 @@ void LiveRun::start(engine::Context& context) {
 void LiveRun::receive(const engine::Message& message, engine::Context& context) {
   if (has_stopped_) return;
   engine_ = &context;
+  // Turn the message into an event of the recording: the tick of an alarm, or a node's reply.
   Recording::Entry event;
   if (message.origin == engine::Origin::timer) {
-    if (message.time == alarm_.due) alarm_for_ = kNever;
+    const bool is_current_alarm = message.time == alarm_.due;
+    if (is_current_alarm) alarm_for_ = kNever;
     event.value = message.body.as<std::uint64_t>();
   } else {
     const auto reply = message.body.as<LiveNodes::Reply>();
     event = {Recording::Kind::reply, reply.errand, recorded_value(from_real(reply.finished))};
-    // If the config has a delay_scale, the response has yet to cross its link.
-    const bool is_paced_by_test = recording_ != nullptr && recording_->pace > 0;
-    if (parts_.setup.real_time->pace == 0 || is_paced_by_test) {
+    // Note the depth of the mailbox, unless the config has a delay_scale. The response then has yet to cross its link.
+    if (parts_.setup.real_time->pace == 0 || is_paced_by_test()) {
       mailbox_.add(reply.finished, context.now());
       parts_.path.note_depth(mailbox_.take(reply.finished));
     }
@@ -90,28 +94,32 @@ void LiveRun::receive(const engine::Message& message, engine::Context& context) 
   set_alarm();
 }
 
-// It goes only as far as the event's own time. So a deadline does not overtake the replies that wait in the mailbox.
 void LiveRun::handle(const Recording::Entry& event) {
   const VirtualTime time = recorded_time(event.value);
   if (recording_ != nullptr) ++recording_->events;
-  if (event.kind == Recording::Kind::reply && !network_.take_reply(event.subject, time)) {
-    STAKEMINE_ASSERT(engine_ == nullptr, "a node replies once to each copy of a request");
-    recording_->differs_in_course();
+  if (event.kind == Recording::Kind::reply) {
+    const bool is_expected = network_.take_reply(event.subject, time);
+    if (!is_expected) {  // Only a replay that has left the recorded course can get here.
+      STAKEMINE_ASSERT(engine_ == nullptr, "a node replies once to each copy of a request");
+      recording_->differs_in_course();
+    }
   }
+  // Run the actions only up to the time of the event, so that no deadline overtakes the replies in the mailbox.
   while (!has_stopped_ && timers_.next() <= std::max(time, timers_.reached())) {
     timers_.run_next();
     if (!has_stopped_) network_.deliver_at_once();
   }
 }
 
-// Asynchronous retries double their time, so a stress test could sleep for hours while no node works.
 bool LiveRun::skip_idle_time(VirtualTime next) {
   constexpr double kLongestSleepS = 0.1;
-  const bool is_paced_by_test = recording_ != nullptr && recording_->pace > 0;
-  if (!is_paced_by_test || !parts_.setup.protocol.is_asynchronous() || next == kNever || network_.has_busy_nodes())
-    return false;
+  // Skip time only in the stress test of an asynchronous run. Its retries double their time, so the test could sleep
+  // for hours while no node works.
+  if (!is_paced_by_test() || !parts_.setup.protocol.is_asynchronous()) return false;
+  if (next == kNever || network_.has_busy_nodes()) return false;
   const Duration idle = next - from_real(engine_->now());
-  if (seconds(idle) * recording_->pace <= kLongestSleepS) return false;
+  const double sleep_s = seconds(idle) * recording_->pace;
+  if (sleep_s <= kLongestSleepS) return false;
   skipped_ += idle;
   return true;
 }
@@ -119,19 +127,25 @@ bool LiveRun::skip_idle_time(VirtualTime next) {
 void LiveRun::set_alarm() {
   const VirtualTime next = has_stopped_ ? kNever : timers_.next();
   if (recording_ != nullptr) recording_->is_waiting = next != kNever;
-  if (!skip_idle_time(next) && next >= alarm_for_) return;
+  const bool has_skipped = skip_idle_time(next);
+  const bool is_alarm_early_enough = !has_skipped && next >= alarm_for_;
+  if (is_alarm_early_enough) return;
   if (alarm_for_ != kNever) engine_->cancel(alarm_);
-  const VirtualTime present = from_real(engine_->now()), due = std::max(next, present);
+  const VirtualTime present = from_real(engine_->now());
+  const VirtualTime due = std::max(next, present);
+  const Duration real_wait = duration_from_seconds(seconds(due - present) * parts_.setup.real_time->factor());
   alarm_for_ = next;
-  alarm_ = engine_->set_timer(duration_from_seconds(seconds(due - present) * parts_.setup.real_time->factor()),
-                              static_cast<std::uint32_t>(MessageKind::busy_time_over),
+  alarm_ = engine_->set_timer(real_wait, static_cast<std::uint32_t>(MessageKind::busy_time_over),
                               engine::Body::of(recorded_value(due)));
 }
 
 void LiveRun::before_stage() {
   network_.settle();
-  const std::uint64_t read = engine_ != nullptr ? recorded_value(from_real(engine_->now())) : 0;
-  timers_.catch_up(recorded_time(recording_ != nullptr ? recording_->decide({Recording::Kind::clock, 0, read}) : read));
+  // Read the clock. A replay takes the reading from the recording.
+  std::uint64_t reading = 0;
+  if (engine_ != nullptr) reading = recorded_value(from_real(engine_->now()));
+  if (recording_ != nullptr) reading = recording_->decide({Recording::Kind::clock, 0, reading});
+  timers_.catch_up(recorded_time(reading));
 }
 
 engine::Sent LiveRun::send(engine::ActorId /*target*/, std::uint32_t /*kind*/, const engine::Body& /*body*/,
@@ -139,24 +153,29 @@ engine::Sent LiveRun::send(engine::ActorId /*target*/, std::uint32_t /*kind*/, c
   STAKEMINE_ASSERT(false, "on real threads, a coordinator reaches the nodes by errands");
 }
 
+// Runs the round's request as a conversation on the post, and passes the responses to the coordinator at its end.
 void LiveRun::scatter(const engine::ScatterRequest& /*request*/) {
   Request& request = round_.request;
   const RealTime& time = *parts_.setup.real_time;
-  if (request.timeout && (request.tag & kStageTag) == kRatingTag && !time.paces_rating_deadline)
+  // Convert a deadline in real seconds to the seconds of the config.
+  const bool is_in_real_seconds = (request.tag & kStageTag) == kRatingTag && !time.paces_rating_deadline;
+  if (request.timeout && is_in_real_seconds)
     request.timeout = duration_from_seconds(seconds(*request.timeout) / time.factor());
   RequestConversation& messages = *round_.single_messages;
-  post_.begin(messages.of_request(), now(), [this, &messages] {
+  const auto on_end = [this, &messages] {
     messages.take(post_.take_traffic());
     network_.empty_queue();
     coordinator_.on_gathered(messages.responses(), *this);
-  });
+  };
+  post_.begin(messages.of_request(), now(), on_end);
   post_.check_soon();
 }
 
 engine::TimerId LiveRun::set_timer(Duration after, std::uint32_t kind, const engine::Body& body) {
-  return timers_.at(later(now(), after), [this, kind, body](VirtualTime due) {
+  const auto on_due = [this, kind, body](VirtualTime due) {
     coordinator_.receive({.time = due, .kind = kind, .origin = engine::Origin::timer, .body = body}, *this);
-  });
+  };
+  return timers_.at(later(now(), after), on_due);
 }
 
 void LiveRun::note(std::uint64_t value) {
@@ -166,7 +185,7 @@ void LiveRun::note(std::uint64_t value) {
 void LiveRun::stop() {
   has_stopped_ = true;
   if (recording_ != nullptr) recording_->has_ended = true;
-  if (engine_ == nullptr) return;
+  if (engine_ == nullptr) return;  // A replay has no threads to stop.
   network_.abandon();
   engine_->stop();
   if (recording_ == nullptr) return;

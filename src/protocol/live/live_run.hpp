@@ -41,10 +41,16 @@ class LiveRun final : private engine::ActorGroup, private engine::Context {
   // Towards the engine:
   void start(engine::Context& context) override;
   void receive(const engine::Message& message, engine::Context& context) override;
+  /// Takes the event's reply, if it has one, and runs the actions that are due by its time.
   void handle(const Recording::Entry& event);
+  /// Makes sure that the engine wakes this actor when the next action is due.
   void set_alarm();
+  /// Moves the clock forward to `next` if a stress test would sleep long until then. Returns whether it has done so.
   [[nodiscard]] bool skip_idle_time(VirtualTime next);
+  [[nodiscard]] bool is_paced_by_test() const { return recording_ != nullptr && recording_->pace > 0; }
+  /// Converts a time of the engine's clock to the seconds of the config.
   [[nodiscard]] VirtualTime from_real(VirtualTime real) const;
+  /// Waits for the cancelled computations, and then moves the coordinator's time forward to the clock.
   void before_stage();
 
   // Towards the coordinator:
@@ -71,8 +77,8 @@ class LiveRun final : private engine::ActorGroup, private engine::Context {
   network::QueueDepth mailbox_;        // of the coordinator, in real time
   engine::Context* engine_ = nullptr;  // of the current event; null in a replay
   engine::TimerId alarm_;              // the engine's timer for the next action
-  VirtualTime alarm_for_ = kNever;
-  Duration skipped_{};  // seconds of the config that took no real time
+  VirtualTime alarm_for_ = kNever;     // the time of that action; kNever if no alarm is set
+  Duration skipped_{};                 // seconds of the config that took no real time
   bool has_stopped_ = false;
 };
 

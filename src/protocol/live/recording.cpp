@@ -20,15 +20,21 @@ void Recording::rewind() {
 }
 
 std::uint64_t Recording::decide(const Entry& entry) {
-  if (!replays_) return entries.emplace_back(entry).value;
-  if (next_ == entries.size() || entries[next_].kind != entry.kind || entries[next_].subject != entry.subject)
-    differs_in_course();
-  return entries[next_++].value;
+  if (!replays_) {
+    entries.push_back(entry);
+    return entries.back().value;
+  }
+  if (next_ == entries.size()) differs_in_course();
+  const Entry& recorded = entries[next_];
+  if (recorded.kind != entry.kind || recorded.subject != entry.subject) differs_in_course();
+  ++next_;
+  return recorded.value;
 }
 
 void Recording::witness(const Entry& entry) {
-  if (decide(entry) == entry.value) {
-    if (entry.kind == Kind::money) round_ = entry.subject + 1;
+  const std::uint64_t recorded = decide(entry);
+  if (recorded == entry.value) {
+    if (entry.kind == Kind::money) round_ = entry.subject + 1;  // The ledger is the last result of a round.
     return;
   }
   if (entry.kind == Kind::busy)
@@ -44,8 +50,10 @@ void Recording::witness(const Entry& entry) {
 
 const Recording::Entry* Recording::next_event() {
   if (next_ == entries.size()) return nullptr;
-  if (entries[next_].kind != Kind::tick && entries[next_].kind != Kind::reply) differs_in_course();
-  return &entries[next_++];
+  const Entry& event = entries[next_];
+  if (event.kind != Kind::tick && event.kind != Kind::reply) differs_in_course();
+  ++next_;
+  return &event;
 }
 
 void Recording::expect_end() const {

@@ -23,17 +23,23 @@ class TimerQueue {
   [[nodiscard]] VirtualTime reached() const { return reached_; }
   [[nodiscard]] VirtualTime next() const { return actions_.empty() ? kNever : actions_.begin()->first.first; }
 
-  /// Actions of equal time keep their order.
+  /// Adds an action, unless it is never due. Actions of equal time keep their order.
   engine::TimerId at(VirtualTime due, Action action) {
-    if (due != kNever) actions_.emplace(std::pair{due, ++added_}, std::move(action));
+    if (due != kNever) {
+      ++added_;
+      actions_.emplace(std::pair{due, added_}, std::move(action));
+    }
     return {due, added_};
   }
   bool cancel(engine::TimerId id) { return actions_.erase({id.due, id.sequence}) > 0; }
+  /// Removes the earliest action, moves the time forward to it, and runs it. There must be an action.
   void run_next() {
     interruption_point();
-    const auto first = actions_.extract(actions_.begin());
-    catch_up(reached_ = first.key().first);
-    first.mapped()(reached_);
+    const auto earliest = actions_.extract(actions_.begin());
+    reached_ = earliest.key().first;
+    catch_up(reached_);
+    const Action& action = earliest.mapped();
+    action(reached_);
   }
 
  private:
