@@ -15,9 +15,10 @@ struct ResponseBody {
 void EnginePost::send(Conversation& /*conversation*/, std::span<const Errand> errands) {
   for (const Errand& errand : errands) {
     context_->send(errand.target, static_cast<std::uint32_t>(errand.kind), errand.body, errand.bytes);
-    if (errand.timeout)
-      context_->set_timer(*errand.timeout, static_cast<std::uint32_t>(MessageKind::request),
-                          engine::Body::of(engine::ScatterItem{errand.tag, errand.slot}));
+    if (!errand.timeout) continue;
+    // Set the errand's deadline. take_timer() recognises it by the kind `request`.
+    const engine::ScatterItem item{errand.tag, errand.slot};
+    context_->set_timer(*errand.timeout, static_cast<std::uint32_t>(MessageKind::request), engine::Body::of(item));
   }
 }
 
@@ -53,20 +54,22 @@ void EnginePost::serve(const engine::Message& message) {
   Conversation& conversation = conversation_of_(errand.tag);
   const std::optional<Duration> busy = conversation.serve(errand, message.time);
   if (!busy) return;
-  context_->send(kCoordinator, static_cast<std::uint32_t>(MessageKind::response),
-                 engine::Body::of(ResponseBody{errand.tag, message.time, later(message.time, *busy)}),
+  const ResponseBody body{.tag = errand.tag, .began = message.time, .done = later(message.time, *busy)};
+  context_->send(kCoordinator, static_cast<std::uint32_t>(MessageKind::response), engine::Body::of(body),
                  conversation.response_bytes(errand), *busy);
 }
 
 void EnginePost::take_timer(const engine::Message& timer) {
-  if (timer.kind == static_cast<std::uint32_t>(MessageKind::request)) {
+  const bool is_deadline = timer.kind == static_cast<std::uint32_t>(MessageKind::request);
+  const bool is_reminder = timer.kind == static_cast<std::uint32_t>(MessageKind::reminder);
+  if (is_deadline) {
     const auto item = timer.body.as<engine::ScatterItem>();
-    conversation_of_(item.tag).on_overdue({.slot = static_cast<std::uint32_t>(item.index), .tag = item.tag}, *this,
-                                          timer.time);
-  } else if (timer.kind != static_cast<std::uint32_t>(MessageKind::reminder)) {
-    coordinator_.receive(timer, *context_);
-  } else if (awaited() != nullptr) {
-    awaited()->on_reminder(timer.body.as<std::uint64_t>(), *this, timer.time);
+    const Errand errand{.slot = static_cast<std::uint32_t>(item.index), .tag = item.tag};
+    conversation_of_(item.tag).on_overdue(errand, *this, timer.time);
+  } else if (is_reminder) {
+    if (awaited() != nullptr) awaited()->on_reminder(timer.body.as<std::uint64_t>(), *this, timer.time);
+  } else {
+    coordinator_.receive(timer, *context_);  // The coordinator has set this timer itself.
   }
 }
 

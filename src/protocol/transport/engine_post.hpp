@@ -35,6 +35,7 @@ class EnginePost final : public Post, public engine::ActorGroup {
   void prefetch_for(const engine::Message& message) const noexcept override { coordinator_.prefetch_for(message); }
 
  private:
+  /// Lets a node serve a request that has reached it, and sends its response.
   void serve(const engine::Message& message);
   void take_timer(const engine::Message& timer);
 

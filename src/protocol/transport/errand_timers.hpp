@@ -34,12 +34,13 @@ class ErrandTimers {
     heap_.emplace_back();
     rise(timer, heap_.size() - 1);
   }
-  /// Moves the hole at the top down to a leaf, from where the last timer rises.
+  /// Removes the top. It moves the hole that this leaves down to a leaf, from where the last timer rises.
   void pop() {
     const std::size_t last = heap_.size() - 1;
     std::size_t hole = 0;
     for (std::size_t child = 1; child < last; child = 2 * hole + 1) {
-      child += static_cast<std::size_t>(heap_[child + 1].comes_before(heap_[child]));
+      const bool is_right_earlier = heap_[child + 1].comes_before(heap_[child]);
+      child += static_cast<std::size_t>(is_right_earlier);
       heap_[hole] = heap_[child];
       hole = child;
     }
@@ -48,9 +49,14 @@ class ErrandTimers {
   }
 
  private:
+  /// Moves the hole up until the timer may fill it without coming before its parent, and puts the timer there.
   void rise(const Timer timer, std::size_t hole) {
-    for (; hole > 0 && timer.comes_before(heap_[(hole - 1) / 2]); hole = (hole - 1) / 2)
-      heap_[hole] = heap_[(hole - 1) / 2];
+    while (hole > 0) {
+      const std::size_t parent = (hole - 1) / 2;
+      if (!timer.comes_before(heap_[parent])) break;
+      heap_[hole] = heap_[parent];
+      hole = parent;
+    }
     heap_[hole] = timer;
   }
 

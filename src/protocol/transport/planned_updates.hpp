@@ -17,15 +17,16 @@ namespace stakemine::protocol {
   const std::size_t size = workload.update_size();
   if (size == 0 || workload.computes_in_order()) return nullptr;
   const auto planned = std::span{plan.shards}.subspan(updates.begin, updates.size());
-  return [&workload, size, miner = plan.miner[updates.begin],
-          ranges = std::vector(planned.begin(), planned.end())](std::vector<double>& values) {
+  const MinerIndex miner = plan.miner[updates.begin];
+  // Give the computation a copy of its ranges, because it runs on another thread. It writes one row for each range.
+  return [&workload, size, miner, ranges = std::vector(planned.begin(), planned.end())](std::vector<double>& values) {
     values.resize(ranges.size() * size);
     for (std::size_t i = 0; i < ranges.size(); ++i)
       workload.compute(miner, ranges[i], std::span{values}.subspan(i * size, size));
   };
 }
 
-/// As Conversation::take_values().
+/// Passes the values to the store, one row for each update, as Conversation::take_values() requires.
 inline void deliver_planned(UpdateStore& store, IndexRange updates, std::span<const double> values) {
   const std::size_t size = values.size() / updates.size();
   for (std::size_t i = 0; i < updates.size(); ++i) store.deliver(updates.begin + i, values.subspan(i * size, size));

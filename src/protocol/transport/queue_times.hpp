@@ -26,7 +26,8 @@ class QueueTimes {
   /// The response has passed the links at this time, and waits to be handled.
   void note_response(std::uint32_t node, std::uint64_t tag, VirtualTime time) {
     if (latest_[node].tag == tag) latest_[node].reached = time;
-    if (const auto found = untaken_.find({node, tag}); found != untaken_.end()) found->second.reached = time;
+    const auto kept = untaken_.find({node, tag});
+    if (kept != untaken_.end()) kept->second.reached = time;
   }
 
   /// Keeps each request until take(), for nodes that get several at once. It forgets those that it has kept so far.
@@ -36,9 +37,11 @@ class QueueTimes {
   }
   /// Returns the delay of a request, and the time of note_response() or kNever.
   [[nodiscard]] std::pair<Duration, VirtualTime> find(std::uint32_t node, std::uint64_t tag) const {
-    if (const auto kept = untaken_.find({node, tag}); kept != untaken_.end())
-      return {kept->second.delay, kept->second.reached};
-    return {delay(node, tag), latest_[node].tag == tag ? latest_[node].reached : kNever};
+    const auto kept = untaken_.find({node, tag});
+    if (kept != untaken_.end()) return {kept->second.delay, kept->second.reached};
+    const Latest& latest = latest_[node];
+    if (latest.tag == tag) return {latest.delay, latest.reached};
+    return {Duration{}, kNever};
   }
   /// Returns what find() does, and stops keeping the request.
   [[nodiscard]] std::pair<Duration, VirtualTime> take(std::uint32_t node, std::uint64_t tag) {
@@ -61,11 +64,12 @@ class QueueTimes {
   /// in time without it. \param done when the node finished, or would have; kNever if it never began.
   [[nodiscard]] bool explains_lateness(std::uint32_t node, std::uint64_t tag, VirtualTime sent, VirtualTime done,
                                        VirtualTime ended) const {
-    const Latest& own = latest_[node];
-    if (own.tag != tag) return false;
-    if (own.reached != kNever) return own.reached - own.delay < ended;
-    if (done != kNever) return done >= ended && done - own.delay < ended;
-    return own.delay > (ended - sent) / 2;
+    const Latest& request = latest_[node];
+    if (request.tag != tag) return false;
+    if (request.reached != kNever) return request.reached - request.delay < ended;
+    if (done != kNever) return done >= ended && done - request.delay < ended;
+    // No step of the node is known, so blame the queue if it has taken more than half of the wait.
+    return request.delay > (ended - sent) / 2;
   }
 
   void serialize(Archive& archive) { archive(latest_, depth_); }

@@ -22,29 +22,39 @@ bool are_of_one_request(const engine::Message& first, const engine::Message& oth
 }  // namespace
 
 void QueuedTransport::queue_responses(VirtualTime latest) {
-  for (; !reached_.empty() && reached_.front().time <= latest; reached_.pop_front())
-    queued_.emplace_back(reached_.front()).time = queue_.receive(reached_.front().time, depth());
+  while (!reached_.empty() && reached_.front().time <= latest) {
+    const engine::Message& response = reached_.front();
+    const VirtualTime handled = queue_.receive(response.time, depth());
+    queued_.push_back(response);
+    queued_.back().time = handled;
+    reached_.pop_front();
+  }
 }
 
 void QueuedTransport::queue_request(std::span<engine::Message> messages) {
   const VirtualTime due = messages.front().time;
   const std::uint64_t tag = queued_tag(messages.front());
-  queue_responses(due);
+  queue_responses(due);  // The responses that came first get their turns first.
   departures_.resize(messages.size());
   queue_.send_all(due, {tag, tie_seed_}, departures_);
   for (std::size_t i = 0; i < messages.size(); ++i) {
     messages[i].time = departures_[i];
-    if (times_ != nullptr && messages[i].kind != static_cast<std::uint32_t>(MessageKind::probe))
-      times_->note_request(miner_of(messages[i].target), tag, departures_[i] - due);
+    const bool is_probe = messages[i].kind == static_cast<std::uint32_t>(MessageKind::probe);
+    if (times_ != nullptr && !is_probe) times_->note_request(miner_of(messages[i].target), tag, departures_[i] - due);
   }
 }
 
 void QueuedTransport::send(std::span<const engine::Message> departures) {
   passing_.assign(departures.begin(), departures.end());
-  for (std::size_t first = 0, end = 1; first < passing_.size(); first = end++) {
-    if (passing_[first].source != kCoordinator) continue;
-    while (end < passing_.size() && are_of_one_request(passing_[first], passing_[end])) ++end;
-    queue_request(std::span{passing_}.subspan(first, end - first));
+  // Delay the coordinator's messages, one request at a time. The messages of nodes pass unchanged.
+  std::size_t first = 0;
+  while (first < passing_.size()) {
+    std::size_t end = first + 1;
+    if (passing_[first].source == kCoordinator) {
+      while (end < passing_.size() && are_of_one_request(passing_[first], passing_[end])) ++end;
+      queue_request(std::span{passing_}.subspan(first, end - first));
+    }
+    first = end;
   }
   std::sort(passing_.begin(), passing_.end(), engine::CommitOrder{});
   inner_.send(passing_);
@@ -53,7 +63,9 @@ void QueuedTransport::send(std::span<const engine::Message> departures) {
 VirtualTime QueuedTransport::next_event() const {
   const VirtualTime on_links = inner_.next_event();
   if (!queued_.empty()) return std::min(on_links, queued_.front().time);
-  return reached_.empty() ? on_links : std::min(on_links, later(reached_.front().time, queue_.message_time()));
+  if (reached_.empty()) return on_links;
+  const VirtualTime earliest_handling = later(reached_.front().time, queue_.message_time());
+  return std::min(on_links, earliest_handling);
 }
 
 void QueuedTransport::advance(VirtualTime until, std::vector<engine::Message>& arrivals) {
@@ -61,45 +73,61 @@ void QueuedTransport::advance(VirtualTime until, std::vector<engine::Message>& a
   passing_.clear();
   inner_.advance(until, passing_);
   for (const engine::Message& message : passing_) {
-    if (message.target != kCoordinator || message.kind == kStoppedResponse) {
+    const bool needs_handling = message.target == kCoordinator && message.kind != kStoppedResponse;
+    if (!needs_handling) {
       arrivals.push_back(message);
       continue;
     }
     reached_.push_back(message);
     if (times_ != nullptr) times_->note_response(miner_of(message.source), queued_tag(message), message.time);
   }
-  // All that the coordinator has sent before these responses is known.
+  // Give their turns to the responses that could be handled before `until`. All that the coordinator has sent before
+  // them is known.
   queue_responses(until - queue_.message_time() - Duration{1});
-  for (; !queued_.empty() && queued_.front().time < until; queued_.pop_front()) arrivals.push_back(queued_.front());
+  while (!queued_.empty() && queued_.front().time < until) {
+    arrivals.push_back(queued_.front());
+    queued_.pop_front();
+  }
   std::sort(arrivals.begin() + earlier, arrivals.end(), engine::CommitOrder{});
 }
 
 bool QueuedTransport::carry(const engine::Batch& batch, VirtualTime before, std::span<VirtualTime> arrivals) {
-  // The queue may delay a message beyond `before`.
-  if (batch.hub != kCoordinator || before != kNever || !reached_.empty() || !queued_.empty()) return false;
-  return batch.way == engine::Batch::Way::to_nodes ? carry_requests(batch, arrivals) : carry_responses(batch, arrivals);
+  if (batch.hub != kCoordinator) return false;
+  // Refuse a batch with a time limit, because the queue may delay a message beyond it.
+  if (before != kNever) return false;
+  const bool has_waiting_responses = !reached_.empty() || !queued_.empty();
+  if (has_waiting_responses) return false;
+  if (batch.way == engine::Batch::Way::to_nodes) return carry_requests(batch, arrivals);
+  return carry_responses(batch, arrivals);
 }
 
 bool QueuedTransport::carry_requests(const engine::Batch& batch, std::span<VirtualTime> arrivals) {
   const VirtualTime due = batch.departures.front();
+  // Work on a copy of the queue, because the inner transport may refuse the batch.
   network::MessageQueue queue = queue_;
   departures_.resize(batch.nodes.size());
   queue.send_all(due, {batch.tag, tie_seed_}, departures_);
   engine::Batch delayed = batch;
   delayed.departures = departures_;
-  if (!inner_.carry(delayed, kNever, arrivals)) return false;
+  const bool is_carried = inner_.carry(delayed, kNever, arrivals);
+  if (!is_carried) return false;
   queue_ = queue;
-  for (std::size_t i = 0; times_ != nullptr && i < departures_.size(); ++i)
+  if (times_ == nullptr) return true;
+  for (std::size_t i = 0; i < departures_.size(); ++i)
     times_->note_request(miner_of(batch.nodes[i]), batch.tag, departures_[i] - due);
   return true;
 }
 
 bool QueuedTransport::carry_responses(const engine::Batch& batch, std::span<VirtualTime> arrivals) {
-  if (!inner_.carry(batch, kNever, arrivals)) return false;
-  for (std::size_t i = 0; times_ != nullptr && i < arrivals.size(); ++i) {
-    const std::uint32_t node = miner_of(batch.nodes[i]);
-    times_->note_request(node, batch.tag, times_->delay(node, batch.tag));  // Not every request travels.
-    times_->note_response(node, batch.tag, arrivals[i]);
+  const bool is_carried = inner_.carry(batch, kNever, arrivals);
+  if (!is_carried) return false;
+  if (times_ != nullptr) {
+    for (std::size_t i = 0; i < arrivals.size(); ++i) {
+      const std::uint32_t node = miner_of(batch.nodes[i]);
+      // Note the request again, with the delay that is known. A request that does not travel has no entry yet.
+      times_->note_request(node, batch.tag, times_->delay(node, batch.tag));
+      times_->note_response(node, batch.tag, arrivals[i]);
+    }
   }
   queue_.receive_all(arrivals, batch.runner, depth());
   return true;
@@ -127,6 +155,7 @@ engine::CutTransfers QueuedTransport::end_request(VirtualTime end) {
 
 void QueuedTransport::serialize(Archive& archive) {
   queue_.serialize(archive);
+  // Save or restore each deque by way of a vector.
   for (std::deque<engine::Message>* responses : {&reached_, &queued_}) {
     passing_.assign(responses->begin(), responses->end());
     archive(passing_);

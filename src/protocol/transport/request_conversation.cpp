@@ -26,20 +26,28 @@ void RequestConversation::begin(Post& post, VirtualTime now) {
   due_ = request.timeout ? later(now, *request.timeout) : kNever;
   is_complete_ = false;
   post.remind({.key = kDeadlineKey, .due = due_});
+
   std::vector<Errand> errands;
   errands.reserve(open_);
-  for (std::uint32_t target = 0; target < open_; ++target)
+  const bool has_drawn_order = request.tie_seed != 0;
+  for (std::uint32_t target = 0; target < open_; ++target) {
+    const std::uint64_t rank = has_drawn_order ? tie_rank(request.tie_seed, request.targets[target]) : target;
     errands.push_back({.id = target,
                        .target = request.targets[target],
                        .slot = target,
                        .tag = tag_,
                        .bytes = request.bytes[target],
-                       .rank = request.tie_seed != 0 ? tie_rank(request.tie_seed, request.targets[target]) : target,
+                       .rank = rank,
                        .travelling = request.travelling,
                        .body = engine::Body::of(engine::ScatterItem{tag_, target})});
+  }
   post.send(*this, errands);
-  for (std::size_t target = 0; target < request.given_up.size(); ++target)
-    if (request.given_up[target] < due_) post.remind({target, request.given_up[target], request.targets[target]});
+
+  // Set a reminder for each target that will be given up before the deadline.
+  for (std::size_t target = 0; target < request.given_up.size(); ++target) {
+    const VirtualTime given_up = request.given_up[target];
+    if (given_up < due_) post.remind({.key = target, .due = given_up, .sender = request.targets[target]});
+  }
 }
 
 std::optional<std::uint32_t> RequestConversation::target_of(const Errand& errand) const {
@@ -50,9 +58,11 @@ std::optional<std::uint32_t> RequestConversation::target_of(const Errand& errand
 
 void RequestConversation::close(std::uint32_t target, std::optional<VirtualTime> really_done) {
   is_open_[target] = false;
-  if (--open_ == 0) is_complete_ = true;
-  if (really_done && round_.request.asks_for_updates) round_.assignments.really_done[target] = *really_done;
-  if (really_done) round_.path->note_real_end(target, *really_done);
+  --open_;
+  if (open_ == 0) is_complete_ = true;
+  if (!really_done) return;
+  if (round_.request.asks_for_updates) round_.assignments.really_done[target] = *really_done;
+  round_.path->note_real_end(target, *really_done);
 }
 
 void RequestConversation::on_response(const Errand& errand, Post& post, VirtualTime now) {
@@ -62,24 +72,37 @@ void RequestConversation::on_response(const Errand& errand, Post& post, VirtualT
   arrivals_[*target] = now;
   close(*target, errand.really_done);
   const bool is_met = request.condition != nullptr && request.condition->is_met_by(*target);
-  if (++responses_ != request.required && !is_met) return;
-  if (request.tie_seed != 0) is_complete_ = true;
-  // Without a drawn order, all responses of this moment count, as they do for the engine's scatter.
-  if (const VirtualTime next = later(now, Duration{1}); !is_complete_ && next < due_)
-    post.remind({.key = kDeadlineKey, .due = due_ = next});
+  ++responses_;
+  const bool has_enough = responses_ == request.required || is_met;
+  if (!has_enough) return;
+  const bool has_drawn_order = request.tie_seed != 0;
+  if (has_drawn_order) is_complete_ = true;
+  if (is_complete_) return;
+  // Move the deadline to the next nanosecond. Without a drawn order, all responses of this moment count, as they do for
+  // the engine's scatter.
+  const VirtualTime next = later(now, Duration{1});
+  if (next >= due_) return;
+  due_ = next;
+  post.remind({.key = kDeadlineKey, .due = due_});
 }
 
 void RequestConversation::on_reminder(std::uint64_t key, Post& post, VirtualTime now) {
   if (key == kDeadlineKey) {
     if (now == due_) is_complete_ = true;  // Otherwise it is the deadline of an earlier request.
-  } else if (const auto target = static_cast<std::uint32_t>(key); is_open_[target]) {
-    close(target, post.cancel(*this, target));
+    return;
   }
+  const auto target = static_cast<std::uint32_t>(key);
+  if (is_open_[target]) give_up(target, post);
+}
+
+void RequestConversation::give_up(std::uint32_t target, Post& post) {
+  const std::optional<VirtualTime> really_done = post.cancel(*this, target);
+  close(target, really_done);
 }
 
 void RequestConversation::end(Post& post, VirtualTime /*now*/) {
   for (std::uint32_t target = 0; target < is_open_.size(); ++target)
-    if (is_open_[target]) close(target, post.cancel(*this, target));
+    if (is_open_[target]) give_up(target, post);
   tag_ = 0;
 }
 
@@ -93,7 +116,8 @@ std::optional<Duration> RequestConversation::serve(const Errand& errand, Virtual
 
 std::uint64_t RequestConversation::response_bytes(const Errand& errand) const {
   const auto sizes = round_.request.response_bytes;
-  return sizes[sizes.size() == 1 ? 0 : target_of(errand).value_or(0)];
+  if (sizes.size() == 1) return sizes.front();  // All responses are equal.
+  return sizes[target_of(errand).value_or(0)];
 }
 
 IndexRange RequestConversation::updates_of(std::uint32_t target) const {

@@ -45,7 +45,10 @@ class RequestConversation final : public Conversation {
   /// The errand's index among the targets; nothing if it belongs to an earlier request.
   [[nodiscard]] std::optional<std::uint32_t> target_of(const Errand& errand) const;
   [[nodiscard]] IndexRange updates_of(std::uint32_t target) const;
+  /// Records that the target's errand has ended. The last one completes the request.
   void close(std::uint32_t target, std::optional<VirtualTime> really_done);
+  /// Cancels the target's open errand, and closes it.
+  void give_up(std::uint32_t target, Post& post);
 
   RoundPipeline& stages_;
   RoundState& round_;

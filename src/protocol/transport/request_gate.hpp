@@ -17,7 +17,8 @@ class RequestGate {
     Visit(const Visit&) = delete;
     Visit& operator=(const Visit&) = delete;
     ~Visit() {
-      if (gate_.visitors_.fetch_sub(1) == 1) gate_.visitors_.notify_one();
+      const bool was_last = gate_.visitors_.fetch_sub(1) == 1;
+      if (was_last) gate_.visitors_.notify_one();
     }
     [[nodiscard]] bool is_admitted() const { return is_admitted_; }
 
@@ -31,10 +32,15 @@ class RequestGate {
   /// Admits no further node, and waits for those that are still at work.
   void close() {
     tag_ = 0;
-    for (std::uint32_t visitors = visitors_; visitors != 0; visitors = visitors_) visitors_.wait(visitors);
+    std::uint32_t visitors = visitors_;
+    while (visitors != 0) {
+      visitors_.wait(visitors);
+      visitors = visitors_;
+    }
   }
 
  private:
+  /// Counts a visitor, and then returns the tag of the open request, or 0.
   std::uint64_t enter() {
     ++visitors_;
     return tag_;

@@ -10,6 +10,7 @@
 namespace stakemine::protocol {
 namespace {
 
+// Adds the messages and bytes of a request that has ended to the metrics, for each direction in which they travel.
 void count_traffic(const Request& request, const engine::Responses& responses, MetricRow& metrics) {
   if (engine::requests_travel(request.travelling)) {
     double bytes = 0;
@@ -20,13 +21,18 @@ void count_traffic(const Request& request, const engine::Responses& responses, M
   if (!engine::responses_travel(request.travelling)) return;
   metrics.add(kMessages, responses.count);
   metrics.add(kBytes, responses.cut.partial_bytes);
-  metrics.add(kBytes, request.response_bytes.size() == 1
-                          ? static_cast<double>(responses.count) * static_cast<double>(request.response_bytes.front())
-                          : static_cast<double>(response_bytes(request, responses)));
+  const bool are_all_equal = request.response_bytes.size() == 1;
+  if (are_all_equal) {
+    metrics.add(kBytes, static_cast<double>(responses.count) * static_cast<double>(request.response_bytes.front()));
+  } else {
+    metrics.add(kBytes, static_cast<double>(response_bytes(request, responses)));
+  }
 }
 
+// Runs and times one step of the current stage. If the step makes a request, this stores it in the round and returns
+// true.
 template <class Step>
-bool has_request(RoundState& round, engine::Context& context, const Step& step) {
+bool run_step_of_stage(RoundState& round, engine::Context& context, const Step& step) {
   const Stopwatch watch{round.stage_s[round.stage]};
   const std::optional<Request> request = step();
   if (!request) return false;
@@ -41,7 +47,9 @@ bool has_request(RoundState& round, engine::Context& context, const Step& step) 
 bool run_stages(RoundPipeline& stages, RoundState& round, engine::Context& context) {
   for (; round.stage < stages.size(); ++round.stage) {
     if (round.before_stage) round.before_stage();
-    if (has_request(round, context, [&] { return stages[round.stage]->begin(round, context); })) return true;
+    const auto begin_stage = [&] { return stages[round.stage]->begin(round, context); };
+    const bool has_request = run_step_of_stage(round, context, begin_stage);
+    if (has_request) return true;
   }
   return false;
 }
@@ -50,8 +58,9 @@ bool continue_stages(RoundPipeline& stages, RoundState& round, const engine::Res
                      engine::Context& context) {
   count_traffic(round.request, responses, round.record.metrics);
   if (round.path != nullptr) round.path->end_request(round, responses, context.now());
-  if (has_request(round, context, [&] { return stages[round.stage]->on_responses(round, responses, context); }))
-    return true;
+  const auto pass_responses = [&] { return stages[round.stage]->on_responses(round, responses, context); };
+  const bool has_request = run_step_of_stage(round, context, pass_responses);
+  if (has_request) return true;
   ++round.stage;
   return run_stages(stages, round, context);
 }

@@ -10,21 +10,27 @@ namespace stakemine::protocol {
 void TransferStops::fail_with(const network::Availability& nodes, std::size_t count) {
   nodes_ = &nodes;
   first_slots_.assign(count + 1, kNone);
+  // Reserve room for one failure of each node. A priority queue can only get it from a container.
   Schedule<engine::ActorId>::container_type room;
   room.reserve(count);
   failures_ = Schedule<engine::ActorId>{{}, std::move(room)};
 }
 
 void TransferStops::open(const Errand& errand, VirtualTime now) {
-  if (now >= horizon_) take_failures_before(now);  // They do not concern this errand.
+  // Handle the earlier failures first, because they do not concern this errand.
+  if (now >= horizon_) take_failures_before(now);
   if (errand.slot >= slots_.size()) slots_.resize(errand.slot + std::size_t{1});
-  slots_[errand.slot].errand = errand.id;
-  if (nodes_ != nullptr && slots_[errand.slot].next == kUnlisted) watch_node(errand, now);
+  Slot& slot = slots_[errand.slot];
+  slot.errand = errand.id;
+  if (nodes_ != nullptr && slot.next == kUnlisted) watch_node(errand, now);
 }
 
 void TransferStops::watch_node(const Errand& errand, VirtualTime now) {
-  slots_[errand.slot].next = std::exchange(first_slots_[errand.target], errand.slot);
-  if (slots_[errand.slot].next != kNone) return;
+  const std::uint32_t previous_first = first_slots_[errand.target];
+  first_slots_[errand.target] = errand.slot;
+  slots_[errand.slot].next = previous_first;
+  const bool is_watched_already = previous_first != kNone;
+  if (is_watched_already) return;
   const VirtualTime fails = nodes_->fails_at(miner_of(errand.target), now);
   if (fails != kNever) failures_.emplace(fails, errand.target);
   update_horizon();
@@ -37,22 +43,33 @@ void TransferStops::give_up(const Errand& errand, VirtualTime now) {
 }
 
 void TransferStops::take_failures_before(VirtualTime time) {
-  for (; !failures_.empty() && failures_.top().first < time; failures_.pop()) {
+  while (!failures_.empty() && failures_.top().first < time) {
     const auto [fails, node] = failures_.top();
-    std::uint32_t slot = std::exchange(first_slots_[node], kNone);
-    for (; slot != kNone; slot = std::exchange(slots_[slot].next, kUnlisted)) schedule_stop(slots_[slot], node, fails);
+    // Take each slot off the node's list, and stop its errand.
+    std::uint32_t index = first_slots_[node];
+    first_slots_[node] = kNone;
+    while (index != kNone) {
+      Slot& slot = slots_[index];
+      schedule_stop(slot, node, fails);
+      index = slot.next;
+      slot.next = kUnlisted;
+    }
+    failures_.pop();
   }
   update_horizon();
 }
 
 void TransferStops::schedule_stop(Slot& slot, engine::ActorId node, VirtualTime time) {
-  const std::uint64_t errand = std::exchange(slot.errand, kNoErrand);
+  const std::uint64_t errand = slot.errand;
   if (errand == kNoErrand) return;
-  stops_.emplace(later(time, links_.latency_of({.source = kCoordinator, .target = node})), errand);
+  slot.errand = kNoErrand;
+  const Duration latency = links_.latency_of({.source = kCoordinator, .target = node});
+  stops_.emplace(later(time, latency), errand);
   stopping_.emplace(errand, slot.transfer);
 }
 
-// A message may wait behind others, and reach the links only after its errand has ended.
+// Handles a message that has waited behind others, and reaches the links only after its errand has ended. It stops with
+// its errand if that stop is still to come, and otherwise at once.
 void TransferStops::note_late_transfer(const engine::Message& message, std::uint32_t transfer) {
   const auto found = stopping_.find(message.sequence);
   if (found == stopping_.end()) {
@@ -65,17 +82,20 @@ void TransferStops::note_late_transfer(const engine::Message& message, std::uint
 void TransferStops::stop_due(VirtualTime until) {
   if (until < horizon_) return;
   take_failures_before(until);
-  for (; !stops_.empty() && stops_.top().first <= until; stops_.pop()) {
+  while (!stops_.empty() && stops_.top().first <= until) {
     const std::uint64_t errand = stops_.top().second;
-    links_.stop(stopping_.extract(errand).mapped(), errand);
+    const std::uint32_t transfer = stopping_.extract(errand).mapped();
+    links_.stop(transfer, errand);
+    stops_.pop();
   }
   update_horizon();
 }
 
-// No latency is shorter than a nanosecond.
 void TransferStops::update_horizon() {
-  horizon_ = std::min(failures_.empty() ? kNever : later(failures_.top().first, Duration{1}),
-                      stops_.empty() ? kNever : stops_.top().first);
+  // A failure stops a transfer one nanosecond later at the earliest, because no latency is shorter.
+  const VirtualTime after_failure = failures_.empty() ? kNever : later(failures_.top().first, Duration{1});
+  const VirtualTime next_stop = stops_.empty() ? kNever : stops_.top().first;
+  horizon_ = std::min(after_failure, next_stop);
 }
 
 }  // namespace stakemine::protocol

@@ -47,6 +47,7 @@ class TransferStops {
 
   /// The links must not advance beyond this time before stop_due() is called.
   [[nodiscard]] VirtualTime horizon() const { return horizon_; }
+  /// Takes the transfers whose stops are due off the links.
   /// \param until the links have advanced to it, and the coordinator has handled everything before it.
   void stop_due(VirtualTime until);
 
@@ -63,8 +64,11 @@ class TransferStops {
   using Schedule =
       std::priority_queue<std::pair<VirtualTime, Item>, std::vector<std::pair<VirtualTime, Item>>, std::greater<>>;
 
+  /// Puts the errand's slot at the front of its node's list. For the first slot, it schedules the node's next failure.
   void watch_node(const Errand& errand, VirtualTime now);
+  /// Schedules the stops for the errands of all nodes that fail before this time.
   void take_failures_before(VirtualTime time);
+  /// Schedules the stop of the slot's errand for one latency after `time`, unless it has been stopped.
   void schedule_stop(Slot& slot, engine::ActorId node, VirtualTime time);
   void note_late_transfer(const engine::Message& message, std::uint32_t transfer);
   void update_horizon();

@@ -40,7 +40,8 @@ class TreeTransport final : public engine::Transport {
     direct_.begin_request(tie_seed);
   }
   engine::CutTransfers end_request(VirtualTime end) override {
-    (is_in_tree_ ? direct_ : tree_).end_request(end);
+    engine::Transport& unused = is_in_tree_ ? direct_ : tree_;
+    unused.end_request(end);
     return used().end_request(end);
   }
 
