@@ -20,7 +20,16 @@ namespace stakemine::protocol {
 namespace {
 
 std::uint64_t response_bytes_of(const Request& request, std::size_t target) {
-  return request.response_bytes[request.response_bytes.size() == 1 ? 0 : target];
+  const bool are_all_equal = request.response_bytes.size() == 1;
+  return request.response_bytes[are_all_equal ? 0 : target];
+}
+
+// Keeps only the targets for which the coordinator has waited longest before it gave them up.
+void keep_last_given_up(std::vector<std::size_t>& targets, const Request& request, VirtualTime now) {
+  const auto end_of_wait = [&](std::size_t target) { return std::min(now, request.given_up[target]); };
+  const std::size_t last = std::ranges::max(targets, {}, end_of_wait);
+  const VirtualTime latest = end_of_wait(last);
+  std::erase_if(targets, [&](std::size_t target) { return end_of_wait(target) < latest; });
 }
 
 }  // namespace
@@ -30,7 +39,13 @@ CriticalPath::CriticalPath(const RunParts& parts) : parts_(parts) {
 }
 
 void CriticalPath::enter(const RoundState& round) {
-  if (std::exchange(round_, round.number) != round.number) tally_.begin(round.began);
+  if (round_ == round.number) return;
+  round_ = round.number;
+  tally_.begin(round.began);
+}
+
+double CriticalPath::time_factor() const {
+  return parts_.setup.real_time != nullptr ? parts_.setup.real_time->factor() : 1;
 }
 
 QueueTimes* CriticalPath::queue() const {
@@ -44,22 +59,27 @@ void CriticalPath::begin_request(const RoundState& round) {
   tally_.extend({WaitKind::coordinator, round.request_sent});
   asks_miners_ = !request.targets.empty() && miner_of(request.targets.front()) < parts_.population.size();
   measures_visits_ = asks_miners_ && setup.real_time == nullptr && setup.links && setup.links() == nullptr;
+  // Prepare one entry of `visits_` for each miner that is asked.
   if (measures_visits_) {
     origin_ns_ = now_ns() - round.request_sent.time_since_epoch().count();
     visits_.assign(request.targets.size(), {round.request_sent, round.request_sent});
   } else if (asks_miners_) {
-    if (request.may_end_early()) visits_.clear();  // Otherwise, each target will write its entry.
+    // Reset the old entries only if the request may end early. Otherwise each target will write its entry.
+    if (request.may_end_early()) visits_.clear();
     visits_.resize(request.targets.size());
   }
 }
 
 void CriticalPath::note_measured_visit(std::size_t target, std::int64_t began_ns) {
-  visits_[target] = {VirtualTime{Duration{began_ns - origin_ns_}}, VirtualTime{Duration{now_ns() - origin_ns_}}};
+  const VirtualTime reached{Duration{began_ns - origin_ns_}};
+  const VirtualTime done{Duration{now_ns() - origin_ns_}};
+  visits_[target] = {reached, done};
 }
 
 void CriticalPath::propose(std::vector<Stretch> stretches) {
   if (stretches.empty()) return;
-  if (proposed_.empty() || stretches.back().until > proposed_.back().until) proposed_ = std::move(stretches);
+  const bool ends_last = proposed_.empty() || stretches.back().until > proposed_.back().until;
+  if (ends_last) proposed_ = std::move(stretches);
 }
 
 void CriticalPath::allow_several_trips() {
@@ -74,7 +94,8 @@ void CriticalPath::note_wait_for_thread(MinerIndex miner, Duration wait) {
 
 void CriticalPath::complete(RoundTrip& trip) {
   trip.departed = trip.sent;
-  if (!waits_for_threads_.empty() && waits_for_threads_[trip.miner] > Duration{0}) {
+  const bool has_waited_for_thread = !waits_for_threads_.empty() && waits_for_threads_[trip.miner] > Duration{0};
+  if (has_waited_for_thread) {
     trip.held += waits_for_threads_[trip.miner];
     if (trip.reached == kNever) trip.reached = trip.ended - trip.held;  // No thread has taken it from the mailbox.
   }
@@ -86,25 +107,32 @@ void CriticalPath::complete(RoundTrip& trip) {
 
 void CriticalPath::add_assignment(const RoundTrip& trip) {
   complete(trips_.add(trip));
+  // Divide the whole time of the assignment for the observers. The time after its return counts as the coordinator's.
   of_assignment_.begin(trip.sent);
-  RoundTripDivider{parts_, of_assignment_, trips_.back(), {}}.add_until(std::min(trip.returned, trip.ended));
+  const RoundTripDivider::Options options{};
+  RoundTripDivider divider{parts_, of_assignment_, trips_.back(), options};
+  divider.add_until(std::min(trip.returned, trip.ended));
   of_assignment_.extend({WaitKind::coordinator, trip.ended});
-  const RoundWaits waits =
-      of_assignment_.finish(parts_.setup.real_time != nullptr ? parts_.setup.real_time->factor() : 1);
+  const RoundWaits waits = of_assignment_.finish(time_factor());
   for (RoundObserver* observer : parts_.setup.observers) observer->assignment_divided(waits);
 }
 
-// If responses are missing at a deadline, it is the one that would have completed the request.
 std::size_t CriticalPath::awaited_target(const Request& request, const engine::Responses& responses,
                                          VirtualTime now) const {
-  if (measures_visits_)
-    return static_cast<std::size_t>(std::ranges::max_element(visits_, {}, &Visit::done) - visits_.begin());
-  if (parts_.setup.tree != nullptr)
-    if (const auto index = parts_.setup.tree->awaited_index()) return *index;
+  if (measures_visits_) {
+    const auto slowest = std::ranges::max_element(visits_, {}, &Visit::done);
+    return static_cast<std::size_t>(slowest - visits_.begin());
+  }
+  if (parts_.setup.tree != nullptr) {
+    const auto awaited = parts_.setup.tree->awaited_index();
+    if (awaited) return *awaited;
+  }
+  // Look for a response that has arrived just now, from the last target backwards.
   const std::span<const VirtualTime> arrivals = responses.arrivals;
   for (std::size_t target = arrivals.size(); target-- > 0;)
     if (arrivals[target] == now) return target;
 
+  // Take the last response if it has completed the request, or if the request ended within a nanosecond of it.
   std::vector<std::size_t> missing;
   std::optional<std::size_t> last;
   for (std::size_t target = 0; target < arrivals.size(); ++target) {
@@ -115,65 +143,71 @@ std::size_t CriticalPath::awaited_target(const Request& request, const engine::R
     }
   }
   const std::uint64_t required = request.required > 0 ? request.required : arrivals.size();
-  if (last && (responses.count >= required || now - arrivals[*last] <= Duration{1})) return *last;
-  if (!request.given_up.empty()) {
-    const auto given_up = [&](std::size_t target) { return std::min(now, request.given_up[target]); };
-    const VirtualTime latest = given_up(std::ranges::max(missing, {}, given_up));
-    std::erase_if(missing, [&](std::size_t target) { return given_up(target) < latest; });
-  }
-  const auto needed =
-      missing.begin() + static_cast<std::ptrdiff_t>(std::min(missing.size(), required - responses.count) - 1);
-  std::ranges::nth_element(missing, needed, {}, [&](std::size_t target) {
+  const bool has_enough = responses.count >= required;
+  if (last && (has_enough || now - arrivals[*last] <= Duration{1})) return *last;
+
+  // Otherwise take the missing response that would have completed the request.
+  if (!request.given_up.empty()) keep_last_given_up(missing, request, now);
+  const std::size_t lacking = std::min(missing.size(), required - responses.count);
+  const auto completing = missing.begin() + static_cast<std::ptrdiff_t>(lacking - 1);
+  const auto expected_order = [&](std::size_t target) {
     return std::tuple{visits_[target].done, visits_[target].reached, target};
-  });
-  return *needed;
+  };
+  std::ranges::nth_element(missing, completing, {}, expected_order);
+  return *completing;
 }
 
-// The updates of a tree reach the coordinator together, so their times are estimated at the miners' aggregators.
 Duration CriticalPath::lag_of(std::size_t target, const Request& request, const engine::Responses& responses,
                               VirtualTime now) const {
-  const auto arrival = [&](std::size_t index) {
+  if (request.targets.size() < 2 || measures_visits_) return {};
+  const auto arrival_of = [&](std::size_t index) {
     if (parts_.setup.tree == nullptr) return responses.arrivals[index];
+    // Estimate the arrival at the miner's aggregator, because the updates of a tree reach the coordinator together.
     const MinerIndex miner = miner_of(request.targets[index]);
     const auto bytes = static_cast<double>(response_bytes_of(request, index));
-    return later(visits_[index].done,
-                 duration_from_seconds(parts_.population.latency_s[miner] +
-                                       parts_.population.transmission_s(miner, {.from_node = bytes})));
+    const double transmission_s = parts_.population.transmission_s(miner, {.from_node = bytes});
+    const Duration upload = duration_from_seconds(parts_.population.latency_s[miner] + transmission_s);
+    return later(visits_[index].done, upload);
   };
-  if (request.targets.size() < 2 || measures_visits_) return {};
-  VirtualTime others{};
+  VirtualTime last_of_others{};
   for (std::size_t index = 0; index < request.targets.size(); ++index)
-    if (index != target) others = std::max(others, arrival(index));
-  return std::min(now, arrival(target)) - std::min(now, others);
+    if (index != target) last_of_others = std::max(last_of_others, arrival_of(index));
+  return std::min(now, arrival_of(target)) - std::min(now, last_of_others);
 }
 
 void CriticalPath::note_lag_of_last_trip() {
-  for (std::size_t index = trips_.size(); index-- > 0;)
-    if (const RoundTrip other = trips_[index]; other.miner != trips_.back().miner) {
-      tally_.add_lag(trips_.back().miner, trips_.back().ended - other.ended);
-      return;
-    }
+  for (std::size_t index = trips_.size(); index-- > 0;) {
+    const RoundTrip other = trips_[index];
+    const RoundTrip& last = trips_.back();
+    if (other.miner == last.miner) continue;
+    tally_.add_lag(last.miner, last.ended - other.ended);
+    return;
+  }
+}
+
+RoundTrip CriticalPath::trip_of_target(const RoundState& round, const engine::Responses& responses, std::size_t target,
+                                       VirtualTime now) const {
+  const Request& request = round.request;
+  return {.miner = miner_of(request.targets[target]),
+          .tag = request.tag,
+          .bytes = request.bytes[target],
+          .response_bytes = response_bytes_of(request, target),
+          .sent = round.request_sent,
+          .departed = round.request_sent,
+          .reached = visits_[target].reached,
+          .done = visits_[target].done,
+          .returned = responses.arrivals[target],
+          .ended = now};
 }
 
 void CriticalPath::follow_target(const RoundState& round, const engine::Responses& responses, VirtualTime now) {
   const Request& request = round.request;
   const std::size_t target = awaited_target(request, responses, now);
-  const auto trip_of = [&](std::size_t index) {
-    return RoundTrip{.miner = miner_of(request.targets[index]),
-                     .tag = request.tag,
-                     .bytes = request.bytes[index],
-                     .response_bytes = response_bytes_of(request, index),
-                     .sent = round.request_sent,
-                     .departed = round.request_sent,
-                     .reached = visits_[index].reached,
-                     .done = visits_[index].done,
-                     .returned = responses.arrivals[index],
-                     .ended = now};
-  };
-  RoundTrip trip = trip_of(target);
+  RoundTrip trip = trip_of_target(round, responses, target, now);
   complete(trip);
   tally_.add_lag(trip.miner, lag_of(target, request, responses, now));
   if (measures_visits_) {
+    // Give the transfers no time, because there are no links.
     trip.departed = trip.reached;
     trip.returned = trip.done;
   }
@@ -182,34 +216,41 @@ void CriticalPath::follow_target(const RoundState& round, const engine::Response
     tally_.add_work(work.miner, work.shards, work.flops);
     if (parts_.setup.lanes != nullptr) parts_.setup.lanes->note_awaited(work.miner);
   }
+
+  // Divide the trip into its causes, up to the end of the request or the failure of the leader.
   std::vector<LinkWait> delays;
-  const RoundTripDivider::Options options{
-      request.travelling, request.waits_for == WaitKind::upload ? WaitKind::upload : WaitKind::download, &delays};
+  const WaitKind outward = request.waits_for == WaitKind::upload ? WaitKind::upload : WaitKind::download;
+  const RoundTripDivider::Options options{.travelling = request.travelling, .outward = outward, .delays = &delays};
   RoundTripDivider divider{parts_, tally_, trip, options};
   const VirtualTime until = std::min(now, parts_.faults.leader_fails());
-  if (parts_.setup.tree == nullptr) {
-    divider.add_until(until);
-    if (!delays.empty()) name_full_links(delays, {request.targets.size(), trip_of}, *parts_.setup.links(), tally_);
+  if (parts_.setup.tree != nullptr) {
+    const network::TreePath path = parts_.setup.tree->path_of(trip.miner, now);
+    note_depth(path.deepest_queue);
+    divider.add_until(until, path.steps);
     return;
   }
-  const network::TreePath path = parts_.setup.tree->path_of(trip.miner, now);
-  note_depth(path.deepest_queue);
-  divider.add_until(until, path.steps);
+  divider.add_until(until);
+  if (delays.empty()) return;
+  const auto trip_at = [&](std::size_t index) { return trip_of_target(round, responses, index, now); };
+  const RequestTrips all{.count = request.targets.size(), .at = trip_at};
+  name_full_links(delays, all, *parts_.setup.links(), tally_);
 }
 
-// The time of a transfer alone depends on the pause of its chunk.
 void CriticalPath::restore_pause(const RoundTrip& trip) const {
   if (!parts_.setup.protocol.dispatch || parts_.setup.links() == nullptr) return;
   const network::UsualBytes bytes{static_cast<double>(trip.bytes), static_cast<double>(trip.response_bytes)};
-  parts_.setup.carrier->links->set_pause(trip.miner, parts_.connection_of_chunk(trip.miner, trip.shards, bytes));
+  const auto connection = parts_.connection_of_chunk(trip.miner, trip.shards, bytes);
+  parts_.setup.carrier->links->set_pause(trip.miner, connection);
 }
 
 void CriticalPath::follow_trips() {
   if (trips_.empty()) return;
-  // An asynchronous round has only a few of the trips that share the links, but their traffic is steady.
+  // Collect the delayed transfers, to find their full links among all trips. An asynchronous round uses the traffic of
+  // the run instead: it has only a few of the trips that share the links, but their traffic is steady.
   std::vector<LinkWait> delays;
-  const RoundTripDivider::Options options{.delays = parts_.setup.protocol.is_asynchronous() ? nullptr : &delays,
-                                          .outages = outages_ ? &*outages_ : nullptr};
+  RoundTripDivider::Options options;
+  if (!parts_.setup.protocol.is_asynchronous()) options.delays = &delays;
+  if (outages_) options.outages = &*outages_;
   const VirtualTime leader_fails = parts_.faults.leader_fails();
   const FailedShards failed{std::exchange(failures_, {})};
   for (const ChainLink& link : chain_of_last(trips_, tally_.covered())) {
@@ -217,16 +258,17 @@ void CriticalPath::follow_trips() {
     RoundTripDivider divider{parts_, tally_, trip, options};
     divider.add_wait_for_miner();
     restore_pause(trip);
-    const Duration before = tally_.computing();
+    const Duration earlier_computing = tally_.computing();
     divider.add_until(std::min(link.until, leader_fails));
-    if (parts_.setup.protocol.accumulate && trip.shards.count == 0) continue;  // A sum is no work.
-    if (failed.is_retry(trip.shards, trip.sent)) tally_.count_retry(tally_.computing() - before);
+    const bool is_sum = parts_.setup.protocol.accumulate && trip.shards.count == 0;
+    if (is_sum) continue;  // A sum is no work.
+    if (failed.is_retry(trip.shards, trip.sent)) tally_.count_retry(tally_.computing() - earlier_computing);
     tally_.add_work(trip.miner, trip.shards.count, parts_.workload.flops(trip.miner, trip.shards));
   }
   if (!delays.empty()) {
-    const RequestTrips all{trips_.size(), [this](std::size_t index) { return trips_[index]; },
-                           has_several_trips_ || !trips_.have_all_arrived()};
-    name_full_links(delays, all, *parts_.setup.links(), tally_);
+    const auto trip_at = [this](std::size_t index) { return trips_[index]; };
+    const bool share_own_links = has_several_trips_ || !trips_.have_all_arrived();
+    name_full_links(delays, {trips_.size(), trip_at, share_own_links}, *parts_.setup.links(), tally_);
   }
   trips_.clear();
 }
@@ -234,22 +276,30 @@ void CriticalPath::follow_trips() {
 std::optional<std::uint32_t> CriticalPath::cut_after_last_trip(VirtualTime now) const {
   network::MessageFaults* const faults = parts_.setup.messages;
   if (faults == nullptr || trips_.empty()) return std::nullopt;
-  return faults->first_lasting_cut(faults->hop_of(trips_.back().miner), {trips_.back().ended, now}).entry;
+  const RoundTrip& last = trips_.back();
+  const network::MessageHop hop = faults->hop_of(last.miner);
+  return faults->first_lasting_cut(hop, {last.ended, now}).entry;
 }
 
 void CriticalPath::follow_timer(const Request& request, VirtualTime now) {
-  if (request.asks_for_updates || request.waits_for == WaitKind::queue) {
+  const bool lacks_miners = request.asks_for_updates || request.waits_for == WaitKind::queue;
+  if (lacks_miners) {
     tally_.extend_without_miners(now);
     return;
   }
-  for (Stretch stretch : std::exchange(proposed_, {})) {
-    stretch.until = std::min(stretch.until, now);
-    if (request.waits_for == WaitKind::upload) tally_.extend(stretch);
+  // Use the proposed causes for an exchange among miners. Any other wait discards them.
+  const std::vector<Stretch> proposed = std::exchange(proposed_, {});
+  if (request.waits_for == WaitKind::upload) {
+    for (Stretch stretch : proposed) {
+      stretch.until = std::min(stretch.until, now);
+      tally_.extend(stretch);
+    }
   }
-  tally_.extend({request.waits_for, now, {}, WorkOutcome::down});
+  tally_.extend({.kind = request.waits_for, .until = now, .missing = WorkOutcome::down});
 }
 
-// The column `upload_s` has always included exchanges among miners, so they are named as parts of it.
+// Counts this time as a direct exchange among miners, or as their downloads from a store. Both are named as parts of
+// the column `upload_s`, which includes exchanges among miners.
 void CriticalPath::name_exchange(Duration time) {
   if (parts_.setup.exchange.is_direct()) {
     tally_.count_exchange(time);
@@ -260,7 +310,8 @@ void CriticalPath::name_exchange(Duration time) {
 
 void CriticalPath::end_request(const RoundState& round, const engine::Responses& responses, VirtualTime now) {
   const Request& request = round.request;
-  const std::uint64_t kind = request.tag & kStageTag;
+  const std::uint64_t stage_tag = request.tag & kStageTag;
+  const bool waits_for_votes = !request.targets.empty() || stage_tag == kVoteTag || stage_tag == kRatingTag;
   const Duration earlier_uploads = tally_.uploads();
   std::optional<std::uint32_t> cut;
   if (request.conversation != nullptr) {
@@ -269,24 +320,22 @@ void CriticalPath::end_request(const RoundState& round, const engine::Responses&
     if (parts_.setup.lanes != nullptr && !trips_.empty()) parts_.setup.lanes->note_awaited(trips_.back().miner);
     follow_trips();
   } else if (asks_miners_) {
-    const Duration before = tally_.computing();
+    const Duration earlier_computing = tally_.computing();
     follow_target(round, responses, now);
-    if (request.asks_for_updates && parts_.exchange.is_reassigning()) tally_.count_retry(tally_.computing() - before);
+    const bool is_retry = request.asks_for_updates && parts_.exchange.is_reassigning();
+    if (is_retry) tally_.count_retry(tally_.computing() - earlier_computing);
+    // Free a large array of visits, so that other stages can use its memory.
     constexpr std::size_t kMostKeptVisits = 100'000;
-    if (visits_.size() > kMostKeptVisits) visits_ = std::vector<Visit>();  // Other stages can use this memory.
-  } else if (!request.targets.empty() || kind == kVoteTag || kind == kRatingTag) {
+    if (visits_.size() > kMostKeptVisits) visits_ = std::vector<Visit>();
+  } else if (waits_for_votes) {
     tally_.extend({WaitKind::votes, now});
   } else {
     follow_timer(request, now);
   }
   if (request.waits_for == WaitKind::upload) name_exchange(tally_.uploads() - earlier_uploads);
-  // The leader has failed, or probes have found no miner.
-  tally_.extend({WaitKind::timeout,
-                 now,
-                 {},
-                 now > parts_.faults.leader_fails() ? WorkOutcome::down : WorkOutcome::lost,
-                 {},
-                 cut});
+  // Count the time that is left as a timeout. Either the leader has failed, or probes have found no miner.
+  const WorkOutcome missing = now > parts_.faults.leader_fails() ? WorkOutcome::down : WorkOutcome::lost;
+  tally_.extend({.kind = WaitKind::timeout, .until = now, .missing = missing, .cut = cut});
 }
 
 void CriticalPath::end_collection(const RoundState& round, VirtualTime now) {
@@ -299,9 +348,10 @@ RoundWaits CriticalPath::end_round(const RoundState& round, VirtualTime now) {
   enter(round);
   tally_.extend({WaitKind::coordinator, now});
   proposed_.clear();
-  RoundWaits waits = tally_.finish(parts_.setup.real_time != nullptr ? parts_.setup.real_time->factor() : 1);
+  RoundWaits waits = tally_.finish(time_factor());
   if (queue() != nullptr) note_depth(queue()->depth().take(now));
-  waits.deepest_queue = std::exchange(deepest_, 0U);
+  waits.deepest_queue = deepest_;
+  deepest_ = 0;
   return waits;
 }
 

@@ -75,18 +75,33 @@ class CriticalPath {
     VirtualTime reached = kNever, done = kNever;
   };
 
+  /// Begins the tally of this round, unless that has been done.
   void enter(const RoundState& round);
+  /// The factor that turns the config's seconds into real ones; 1 in virtual time.
+  [[nodiscard]] double time_factor() const;
   [[nodiscard]] QueueTimes* queue() const;
+  /// Adds the trip's waits for a thread and in the coordinator's queue to its times.
   void complete(RoundTrip& trip);
+  /// Returns the index of the target whose response is on the critical path of the request.
   [[nodiscard]] std::size_t awaited_target(const Request& request, const engine::Responses& responses,
                                            VirtualTime now) const;
+  /// Returns how long after all others the target has responded, counting no time after `now`.
   [[nodiscard]] Duration lag_of(std::size_t target, const Request& request, const engine::Responses& responses,
                                 VirtualTime now) const;
+  /// Records how long the last trip has ended after the latest trip of any other miner.
   void note_lag_of_last_trip();
+  [[nodiscard]] RoundTrip trip_of_target(const RoundState& round, const engine::Responses& responses,
+                                         std::size_t target, VirtualTime now) const;
+  /// Adds a request to miners to the tally, by following the trip of the awaited target.
   void follow_target(const RoundState& round, const engine::Responses& responses, VirtualTime now);
+  /// Gives the miner's connection the pause that it had for this chunk. The time of a transfer alone depends on it.
   void restore_pause(const RoundTrip& trip) const;
+  /// Adds the chain of trips that has led to the last one to the tally, and then forgets all trips.
   void follow_trips();
+  /// Returns the first lasting cut that has separated the miner of the last trip from the hub since that trip ended.
+  /// The number is network::FirstCut::entry.
   [[nodiscard]] std::optional<std::uint32_t> cut_after_last_trip(VirtualTime now) const;
+  /// Adds a request without targets to the tally.
   void follow_timer(const Request& request, VirtualTime now);
   void name_exchange(Duration time);
 

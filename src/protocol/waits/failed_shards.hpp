@@ -21,16 +21,23 @@ class FailedShards {
 
   explicit FailedShards(std::vector<Failure> failures) : failures_(std::move(failures)) {
     std::ranges::sort(failures_, {}, first_shard);
-    for (const Failure& failure : failures_)
-      reach_.push_back(std::max(reach_.empty() ? 0 : reach_.back(), failure.shards.first + failure.shards.count));
+    std::uint64_t reach = 0;
+    for (const Failure& failure : failures_) {
+      reach = std::max(reach, failure.shards.first + failure.shards.count);
+      reach_.push_back(reach);
+    }
   }
 
   /// Whether the first of these shards had failed when they were sent.
   [[nodiscard]] bool is_retry(ShardRange shards, VirtualTime sent) const {
+    // Go back through the failures that begin at or before the shard, for as long as any of them reaches it.
     const auto end = std::ranges::upper_bound(failures_, shards.first, {}, first_shard);
-    for (auto index = static_cast<std::size_t>(end - failures_.begin()); index-- > 0 && reach_[index] > shards.first;) {
+    auto index = static_cast<std::size_t>(end - failures_.begin());
+    while (index > 0 && reach_[index - 1] > shards.first) {
+      --index;
       const Failure& failure = failures_[index];
-      if (failure.noticed <= sent && shards.first - failure.shards.first < failure.shards.count) return true;
+      const bool has_shard = shards.first - failure.shards.first < failure.shards.count;
+      if (has_shard && failure.noticed <= sent) return true;
     }
     return false;
   }

@@ -12,20 +12,25 @@ namespace {
 
 using network::Direction;
 
-// The bytes of one message of a trip that have passed during the delayed transfer.
+// Returns the bytes of one message of a trip that have passed during the delayed transfer. It assumes that the message
+// flows at a constant rate.
 double bytes_during(const LinkWait& delay, const RoundTrip& trip, Direction direction, const network::Network& links) {
   const bool is_request = direction == Direction::to_node;
   const VirtualTime departure = is_request ? trip.departed : trip.done;
   VirtualTime end = is_request ? trip.reached : trip.returned;
-  if (departure >= std::min(delay.until, trip.ended) || end <= delay.from) return 0;
+  const bool departs_too_late = departure >= std::min(delay.until, trip.ended);
+  if (departs_too_late || end <= delay.from) return 0;
   const auto end_alone = [&](std::uint64_t size) {
-    return later(departure, links.time_alone({.bytes = size, .node = trip.miner, .direction = direction}).value());
+    const network::Transfer transfer{.bytes = size, .node = trip.miner, .direction = direction};
+    return later(departure, links.time_alone(transfer).value());
   };
   const std::uint64_t bytes = is_request ? trip.bytes : trip.response_bytes;
+  // The bytes begin to flow when an empty message would have arrived. Estimate the end of a message that never arrived.
   const VirtualTime begin = end_alone(0);
   if (end == kNever) end = std::max(trip.ended, end_alone(bytes));
   const Duration overlap = std::min(end, delay.until) - std::max(begin, delay.from);
-  return overlap > Duration{0} ? static_cast<double>(bytes) * seconds(overlap) / seconds(end - begin) : 0;
+  if (overlap <= Duration{0}) return 0;
+  return static_cast<double>(bytes) * seconds(overlap) / seconds(end - begin);
 }
 
 /// A delayed transfer that stands for some of the delay of all, and the load of its links while it lasted.
@@ -34,43 +39,55 @@ struct DelaySample {
   std::vector<network::RouteLink> route{};
   std::vector<double> busy_s{};  // [route]; empty if there is no choice between links
 
+  // Adds the time that these bytes need to each link that their route shares with the route of the sample.
   void add_bytes(double bytes, std::span<const network::RouteLink> links) {
-    constexpr double kTie = 1 - 1e-6;  // A shared link comes before a miner's own one that is as full.
-    for (const network::RouteLink& link : links)
-      if (const auto same = std::ranges::find(route, link.id, &network::RouteLink::id); same != route.end())
-        busy_s.begin()[same - route.begin()] += bytes / link.bandwidth_Bps * (link.name.empty() ? kTie : 1);
+    // Weigh a miner's own link a little less, so that a shared link that is as full comes before it.
+    constexpr double kOwnLinkWeight = 1 - 1e-6;
+    for (const network::RouteLink& link : links) {
+      const auto found = std::ranges::find(route, link.id, &network::RouteLink::id);
+      if (found == route.end()) continue;
+      const auto index = static_cast<std::size_t>(found - route.begin());
+      const double weight = link.name.empty() ? kOwnLinkWeight : 1;
+      busy_s[index] += bytes / link.bandwidth_Bps * weight;
+    }
   }
 
   [[nodiscard]] std::string fullest_link(const network::Network& links) const {
     if (busy_s.empty()) return links.fullest_link(delay.miner, delay.direction);
-    const std::string_view name = route.begin()[std::ranges::max_element(busy_s) - busy_s.begin()].name;
+    const auto fullest = static_cast<std::size_t>(std::ranges::max_element(busy_s) - busy_s.begin());
+    const std::string_view name = route[fullest].name;
     return name.empty() ? name_of_own_link(delay.miner) : std::string{name};
   }
 };
 
+// Returns a sample with the links of the transfer that others may have filled, and no load yet.
 DelaySample sample_of(const LinkWait& delay, const RequestTrips& trips, const network::Network& links) {
   DelaySample sample{delay};
   links.add_route(delay.miner, delay.direction, sample.route);
-  if (!trips.share_own_links)
-    std::erase_if(sample.route, [](const network::RouteLink& link) { return link.name.empty(); });
+  const auto is_own_link = [](const network::RouteLink& link) { return link.name.empty(); };
+  if (!trips.share_own_links) std::erase_if(sample.route, is_own_link);
   if (sample.route.size() > 1) sample.busy_s.resize(sample.route.size());
   return sample;
 }
 
-// The trips are packed, so all samples share one pass over them.
+// Adds the messages of all trips to the loads of the samples. The trips are packed, so all samples share one pass over
+// them.
 void measure_loads(std::span<DelaySample> samples, const RequestTrips& trips, const network::Network& links) {
-  if (std::ranges::all_of(samples, [](const DelaySample& sample) { return sample.busy_s.empty(); })) return;
+  const auto has_no_choice = [](const DelaySample& sample) { return sample.busy_s.empty(); };
+  if (std::ranges::all_of(samples, has_no_choice)) return;
   std::vector<network::RouteLink> route;
   for (std::size_t index = 0; index < trips.count; ++index) {
     const RoundTrip trip = trips.at(index);
-    for (DelaySample& sample : samples)
+    for (DelaySample& sample : samples) {
+      if (has_no_choice(sample)) continue;
       for (const Direction direction : {Direction::to_node, Direction::to_hub}) {
-        const double bytes = sample.busy_s.empty() ? 0 : bytes_during(sample.delay, trip, direction, links);
+        const double bytes = bytes_during(sample.delay, trip, direction, links);
         if (bytes <= 0) continue;
         route.clear();
         links.add_route(trip.miner, direction, route);
         sample.add_bytes(bytes, route);
       }
+    }
   }
 }
 
@@ -81,14 +98,18 @@ void name_full_links(std::span<const LinkWait> delays, const RequestTrips& trips
   constexpr int kSamples = 5;
   Duration total{};
   for (const LinkWait& delay : delays) total += delay.added;
+  // Use systematic sampling: lay the delays end to end, and put a point into the middle of each of kSamples equal
+  // steps. A delay that contains points becomes a sample, and stands for one step for each of them.
   const Duration step = std::max(Duration{1}, total / kSamples);
-  Duration unnamed = step / 2;
+  Duration since_point = step / 2;
   std::vector<DelaySample> samples;
   for (LinkWait delay : delays) {
-    unnamed += delay.added;
-    delay.added = unnamed - unnamed % step;
-    if (unnamed >= step) samples.push_back(sample_of(delay, trips, links));
-    unnamed %= step;
+    since_point += delay.added;
+    const auto points = since_point / step;
+    since_point %= step;
+    if (points <= 0) continue;
+    delay.added = points * step;
+    samples.push_back(sample_of(delay, trips, links));
   }
   measure_loads(samples, trips, links);
   for (const DelaySample& sample : samples) tally.name_link(sample.fullest_link(links), sample.delay.added);

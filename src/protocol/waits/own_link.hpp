@@ -14,11 +14,15 @@ namespace stakemine::protocol {
   return "miner " + std::to_string(miner);
 }
 
-/// Absent for any other link, such as that of a region called "miner pool".
+/// Returns the miner whose own link has this name. It is absent for any other link, such as that of a region called
+/// "miner pool".
 [[nodiscard]] inline std::optional<MinerIndex> owner_of_link(const std::string& link) {
+  // Read the last word as a number, and check that this number gives the same name.
+  const std::size_t last_word = link.rfind(' ') + 1;  // 0 if there is no space
   MinerIndex miner = 0;
-  std::from_chars(link.data() + (link.rfind(' ') + 1), link.data() + link.size(), miner);
-  return link == name_of_own_link(miner) ? std::optional{miner} : std::nullopt;
+  std::from_chars(link.data() + last_word, link.data() + link.size(), miner);
+  if (link != name_of_own_link(miner)) return std::nullopt;
+  return miner;
 }
 
 }  // namespace stakemine::protocol

@@ -69,6 +69,7 @@ class RoundTripDivider {
   void add_until(VirtualTime until, std::span<const network::TreeStep> steps);
 
  private:
+  /// The transfer of one message.
   struct Crossing {
     WaitKind kind = WaitKind::download;
     std::optional<MinerIndex> miner{};
@@ -79,14 +80,22 @@ class RoundTripDivider {
     tally_.extend({kind, std::min(until, limit_), miner});
   }
   /// Adds the part of a transfer that it would need alone. Returns until when other transfers have delayed it.
-  [[nodiscard]] VirtualTime add_own_part(const Crossing& crossing);
+  [[nodiscard]] VirtualTime add_part_alone(const Crossing& crossing);
+  /// Adds a wait for an update that can no longer come. Unlike extend(), it may go beyond `limit_`.
+  void add_timeout(VirtualTime until, std::optional<MinerIndex> miner, WorkOutcome missing,
+                   std::optional<std::uint32_t> cut);
   /// Adds the time for which cuts have held a transfer, and removes it from the crossing.
   /// \param delay is what faults would add to the transfer if it were alone.
   void add_wait_for_cut(Crossing& crossing, Duration delay);
-  /// These two return false if the message never arrives.
+  /// Adds the waits that the faults of a message have caused, and removes them from the crossing. Returns false if the
+  /// faults have lost the message. \param alone is its time on the links without other transfers, if that is known.
+  [[nodiscard]] bool add_faults(Crossing& crossing, network::Direction direction, std::optional<Duration> alone);
+  /// These two add one message: of the trip, or of a hop in a tree. They return false if it never arrives.
   [[nodiscard]] bool add_message(network::Direction direction);
   [[nodiscard]] bool add_leg(const network::TreeLeg& leg, WaitKind kind, std::optional<MinerIndex> miner);
   void add_work();
+  /// Whether the miner begins by its own clock, because no request travels to it.
+  [[nodiscard]] bool follows_miner_clock() const;
   /// Null if no miner has outages.
   [[nodiscard]] network::Availability* outages() const;
   /// The time from which the update can no longer come because its miner is down.
@@ -96,7 +105,7 @@ class RoundTripDivider {
   WaitTally& tally_;
   const RoundTrip& trip_;
   const Options& options_;
-  VirtualTime limit_{};
+  VirtualTime limit_{};               // extend() adds no time after it
   std::optional<std::uint32_t> cut_;  // that has kept a message from arriving, as in network::FirstCut
 };
 

@@ -7,33 +7,40 @@
 namespace stakemine::protocol {
 namespace {
 
+// Returns the chunk that the miner still computed when the chunk of this trip reached it, if there is one.
 std::optional<ChainLink> chunk_before(const TripLog& trips, std::size_t index) {
   const RoundTrip trip = trips[index];
-  if (trip.ready <= trip.reached) return {};
+  const bool has_waited = trip.ready > trip.reached;
+  if (!has_waited) return {};
   const VirtualTime until = std::min(trip.ready, trip.ended);
-  while (index-- > 0) {
-    const RoundTrip other = trips[index];
+  for (std::size_t earlier = index; earlier-- > 0;) {
+    const RoundTrip other = trips[earlier];
     if (other.ended < until) break;
-    if (other.miner == trip.miner && other.done == trip.ready) return ChainLink{index, until};
+    if (other.miner == trip.miner && other.done == trip.ready) return ChainLink{earlier, until};
   }
   return {};
 }
 
-// Among ends at the same moment, a retry follows its own failure, and other work the response of its own miner.
+// Returns the trip whose end has allowed the sending of this one. That is the last one that had ended by then.
 std::optional<ChainLink> cause_of_sending(const TripLog& trips, std::size_t index) {
   const RoundTrip trip = trips[index];
-  const std::size_t end = std::min(index, trips.ended_before(later(trip.sent, Duration{1})));
+  const std::size_t ended_by_sending = trips.ended_before(later(trip.sent, Duration{1}));
+  const std::size_t end = std::min(index, ended_by_sending);
   if (end == 0) return {};
-  const auto closeness = [&](const RoundTrip& other) {
-    const bool is_repeated = !other.has_arrived && trip.shards.first - other.shards.first < other.shards.count;
-    return std::pair{is_repeated, other.miner == trip.miner};
-  };
-  ChainLink cause{end - 1, trips[end - 1].ended};
-  std::pair closest{false, false};
-  for (std::size_t other = end; other-- > 0 && trips[other].ended == cause.until;) {
-    if (closeness(trips[other]) < closest) continue;
-    closest = closeness(trips[other]);
-    cause.trip = other;
+  // Among the trips that have ended at the same moment, prefer a failure that this trip retries, then a trip of the
+  // same miner, and then the first.
+  ChainLink cause{.trip = end - 1, .until = trips[end - 1].ended};
+  std::pair best_match{false, false};
+  for (std::size_t earlier = end; earlier-- > 0;) {
+    const RoundTrip other = trips[earlier];
+    if (other.ended != cause.until) break;
+    // The difference wraps around, and so is too large, if the shard lies before the other range.
+    const bool has_first_shard = trip.shards.first - other.shards.first < other.shards.count;
+    const bool is_retried = !other.has_arrived && has_first_shard;
+    const std::pair match{is_retried, other.miner == trip.miner};
+    if (match < best_match) continue;
+    best_match = match;
+    cause.trip = earlier;
   }
   return cause;
 }

@@ -20,7 +20,8 @@ std::uint64_t word_of(VirtualTime time) {
   return std::bit_cast<std::uint64_t>(time);
 }
 
-// Neighbouring times are often equal, so their differences need no bytes.
+// Turns a trip into one number for each column. Most times are stored as differences from a neighbouring time. These
+// are often equal, so their differences need no bytes. The lowest bit of the first number is `has_arrived`.
 TripWords words_of(const RoundTrip& trip) {
   return {std::uint64_t{trip.miner} * 2 + (trip.has_arrived ? 1 : 0),
           trip.tag,
@@ -38,12 +39,13 @@ TripWords words_of(const RoundTrip& trip) {
           word_of(trip.ended)};
 }
 
+// The inverse of words_of().
 RoundTrip trip_of_words(const TripWords& words) {
-  const auto [miner, tag, first, count, bytes, response_bytes, sent, to_departure, to_miner, to_ready, held, since_done,
-              since_return, ended] = words;
+  const auto [miner_and_flag, tag, first, count, bytes, response_bytes, sent, to_departure, to_miner, to_ready, held,
+              since_done, since_return, ended] = words;
   const auto time = [](std::uint64_t word) { return std::bit_cast<VirtualTime>(word); };
-  return {.miner = static_cast<MinerIndex>(miner / 2),
-          .has_arrived = miner % 2 == 1,
+  return {.miner = static_cast<MinerIndex>(miner_and_flag / 2),
+          .has_arrived = miner_and_flag % 2 == 1,
           .tag = tag,
           .shards = {first, count},
           .bytes = bytes,
@@ -58,48 +60,66 @@ RoundTrip trip_of_words(const TripWords& words) {
           .ended = time(ended)};
 }
 
+// Returns the number of bytes of a word without its leading zero bytes.
+std::size_t significant_bytes_of(std::uint64_t word) {
+  const auto leading_zero_bits = static_cast<std::size_t>(std::countl_zero(word));
+  return kWordBytes - leading_zero_bits / 8;
+}
+
 }  // namespace
 
 void TripLog::pack_latest() {
   std::array<TripWords, kTripsInBlock> rows;
   std::ranges::transform(latest_, rows.begin(), words_of);
-  TripWords least = rows.front(), most = rows.front();
-  for (const TripWords& row : rows)
+  TripWords smallest = rows.front();
+  TripWords largest = rows.front();
+  for (const TripWords& row : rows) {
     for (std::size_t column = 0; column < row.size(); ++column) {
-      least[column] = std::min(least[column], row[column]);
-      most[column] = std::max(most[column], row[column]);
+      smallest[column] = std::min(smallest[column], row[column]);
+      largest[column] = std::max(largest[column], row[column]);
     }
+  }
+
+  // Write each column: its smallest number, the width of its differences in bytes, and the differences. The buffer has
+  // two more rows than the block, for the first two and the padding.
   std::array<std::uint8_t, (kTripsInBlock + 2) * sizeof(TripWords)> bytes;
   std::uint8_t* end = bytes.data();
   const auto write = [&end](std::uint64_t word, std::size_t width) {
-    std::memcpy(end, &word, kWordBytes);
+    std::memcpy(end, &word, kWordBytes);  // The next call overwrites the bytes beyond `width`.
     end += width;
   };
-  for (std::size_t column = 0; column < least.size(); ++column) {
-    const std::size_t width = kWordBytes - static_cast<std::size_t>(std::countl_zero(most[column] - least[column])) / 8;
-    write(least[column], kWordBytes);
+  for (std::size_t column = 0; column < smallest.size(); ++column) {
+    const std::size_t width = significant_bytes_of(largest[column] - smallest[column]);
+    write(smallest[column], kWordBytes);
     write(width, 1);
     if (width == 0) continue;
-    for (const TripWords& row : rows) write(row[column] - least[column], width);
+    for (const TripWords& row : rows) write(row[column] - smallest[column], width);
   }
-  write(0, kWordBytes);  // The reader loads whole words, also for the last value.
-  blocks_.push_back({latest_.back().ended, std::ranges::all_of(latest_, &RoundTrip::has_arrived), {bytes.data(), end}});
+  write(0, kWordBytes);  // Pad the block, because the reader loads whole words, also for the last value.
+
+  const bool have_arrived = std::ranges::all_of(latest_, &RoundTrip::has_arrived);
+  blocks_.push_back({.last_end = latest_.back().ended, .have_all_arrived = have_arrived, .bytes = {bytes.data(), end}});
   latest_.clear();
 }
 
 const std::vector<RoundTrip>& TripLog::trips_of(std::size_t block) const {
   if (block == blocks_.size()) return latest_;
-  if (std::exchange(unpacked_block_, block) == block) return unpacked_;
+  if (block == unpacked_block_) return unpacked_;
+  unpacked_block_ = block;
   const std::uint8_t* next = blocks_[block].bytes.data();
   const auto read = [&next](std::size_t width) {
     std::uint64_t word = 0;
-    std::memcpy(&word, std::exchange(next, next + width), kWordBytes);
-    return width == kWordBytes ? word : word & ((std::uint64_t{1} << (8 * width)) - 1);
+    std::memcpy(&word, next, kWordBytes);
+    next += width;
+    if (width == kWordBytes) return word;
+    const std::uint64_t low_bytes = (std::uint64_t{1} << (8 * width)) - 1;
+    return word & low_bytes;
   };
   std::array<TripWords, kTripsInBlock> rows;
   for (std::size_t column = 0; column < rows.front().size(); ++column) {
-    const std::uint64_t least = read(kWordBytes), width = read(1);
-    for (TripWords& row : rows) row[column] = least + read(width);
+    const std::uint64_t smallest = read(kWordBytes);
+    const std::uint64_t width = read(1);
+    for (TripWords& row : rows) row[column] = smallest + read(width);
   }
   unpacked_.resize(kTripsInBlock);
   std::ranges::transform(rows, unpacked_.begin(), trip_of_words);
@@ -111,11 +131,12 @@ RoundTrip TripLog::operator[](std::size_t index) const {
 }
 
 std::size_t TripLog::ended_before(VirtualTime time) const {
-  const auto block =
-      static_cast<std::size_t>(std::ranges::lower_bound(blocks_, time, {}, &Block::last_end) - blocks_.begin());
+  // Find the first trip that has not ended before the time: first its block, and then its position there.
+  const auto found_block = std::ranges::lower_bound(blocks_, time, {}, &Block::last_end);
+  const auto block = static_cast<std::size_t>(found_block - blocks_.begin());
   const std::vector<RoundTrip>& trips = trips_of(block);
-  return kTripsInBlock * block +
-         static_cast<std::size_t>(std::ranges::lower_bound(trips, time, {}, &RoundTrip::ended) - trips.begin());
+  const auto found_trip = std::ranges::lower_bound(trips, time, {}, &RoundTrip::ended);
+  return kTripsInBlock * block + static_cast<std::size_t>(found_trip - trips.begin());
 }
 
 bool TripLog::have_all_arrived() const {

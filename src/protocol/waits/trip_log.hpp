@@ -40,7 +40,9 @@ class TripLog {
     void serialize(Archive& archive) { archive(last_end, have_all_arrived, bytes); }
   };
 
+  /// Moves the trips of `latest_`, which must be full, into a new block.
   void pack_latest();
+  /// Unpacks a block, and keeps it until another one is needed. The index after the last block stands for `latest_`.
   [[nodiscard]] const std::vector<RoundTrip>& trips_of(std::size_t block) const;
 
   std::vector<Block> blocks_;

@@ -19,7 +19,8 @@ void WaitTally::begin(VirtualTime now) {
 void WaitTally::extend(const Stretch& stretch) {
   if (stretch.until <= covered_) return;
   if (stretch.miner) add_lag(*stretch.miner, stretch.lag);
-  const Share share{{stretch.kind, stretch.miner}, stretch.until - std::exchange(covered_, stretch.until)};
+  const Share share{.cause = {stretch.kind, stretch.miner}, .time = stretch.until - covered_};
+  covered_ = stretch.until;
   if (stretch.kind == WaitKind::compute) computing_ += share.time;
   if (stretch.kind == WaitKind::upload) uploads_ += share.time;
   if (stretch.kind == WaitKind::timeout && share.time > longest_timeout_) {
@@ -27,10 +28,13 @@ void WaitTally::extend(const Stretch& stretch) {
     waits_.missing = stretch.missing;
     waits_.cut = stretch.missing == WorkOutcome::lost ? stretch.cut : std::nullopt;
   }
-  // A path often stays with one miner for many chunks.
-  const auto recent = std::span{shares_}.last(std::min(shares_.size(), kWaitColumns.size()));
-  if (const auto same = std::ranges::find(recent, share.cause, &Share::cause); same != recent.end()) {
-    same->time += share.time;
+  // Add the time to a recent share with the same cause, if there is one. A path often stays with one miner for many
+  // chunks, so this keeps the list short.
+  const std::size_t recent_count = std::min(shares_.size(), kWaitColumns.size());
+  const auto recent = std::span{shares_}.last(recent_count);
+  const auto same_cause = std::ranges::find(recent, share.cause, &Share::cause);
+  if (same_cause != recent.end()) {
+    same_cause->time += share.time;
   } else {
     shares_.push_back(share);
   }
@@ -48,8 +52,12 @@ void WaitTally::extend_on_link(std::string link, VirtualTime until) {
 }
 
 void WaitTally::name_link(std::string link, Duration time) {
-  const auto known = std::ranges::find_if(links_, [&](const auto& one) { return one.first == link; });
-  (known != links_.end() ? *known : links_.emplace_back(std::move(link), Duration{})).second += time;
+  for (auto& [name, total] : links_) {
+    if (name != link) continue;
+    total += time;
+    return;
+  }
+  links_.emplace_back(std::move(link), time);
 }
 
 void WaitTally::add_work(MinerIndex miner, std::uint64_t shards, double flop) {
@@ -62,29 +70,40 @@ void WaitTally::add_lag(MinerIndex miner, Duration lag) {
   if (lag > Duration{0}) lags_[miner] += lag;
 }
 
-RoundWaits WaitTally::finish(double factor) {
-  const auto latest = std::ranges::max_element(lags_, {}, [](const auto& one) { return one.second; });
-  if (latest != lags_.end() && latest->second >= (covered_ - began_) / 5) waits_.straggler = latest->first;
-  std::array<Duration, kWaitColumns.size()> sums{}, largest{};
+void WaitTally::fill_parts(double factor) {
+  std::array<Duration, kWaitColumns.size()> sums{};     // by kind
+  std::array<Duration, kWaitColumns.size()> largest{};  // by kind: the longest time of one cause
   std::ranges::sort(shares_, {}, &Share::cause);
-  for (auto next = shares_.begin(); next != shares_.end();) {
+  auto next = shares_.begin();
+  while (next != shares_.end()) {
+    // Add up the shares of one cause, which is a kind together with a miner or with none.
     const auto cause = next->cause;
     Duration time{};
     for (; next != shares_.end() && next->cause == cause; ++next) time += next->time;
     const auto kind = static_cast<std::size_t>(cause.first);
     WaitPart& part = waits_.parts[kind];
-    part.time_s = factor * seconds(sums[kind] += time);
+    sums[kind] += time;
+    part.time_s = factor * seconds(sums[kind]);
     if (time <= largest[kind]) continue;
     largest[kind] = time;
     part.miner = cause.second;
     part.miner_s = part.miner ? factor * seconds(time) : 0;
   }
+}
+
+RoundWaits WaitTally::finish(double factor) {
+  const auto time_of = [](const auto& entry) { return entry.second; };
+  // Name the miner with the largest lag as the straggler, if that lag is at least a fifth of the round.
+  const Duration min_straggler_lag = (covered_ - began_) / 5;
+  const auto slowest = std::ranges::max_element(lags_, {}, time_of);
+  if (slowest != lags_.end() && slowest->second >= min_straggler_lag) waits_.straggler = slowest->first;
+  fill_parts(factor);
   waits_.absent_s = factor * seconds(absent_);
   waits_.retry_s = factor * seconds(retries_);
   waits_.fetch_s = factor * seconds(fetches_);
   waits_.exchange_s = factor * seconds(exchanges_);
-  if (!links_.empty())
-    waits_.link = std::ranges::max_element(links_, {}, [](const auto& one) { return one.second; })->first;
+  const auto fullest = std::ranges::max_element(links_, {}, time_of);
+  if (fullest != links_.end()) waits_.link = fullest->first;
   return std::exchange(waits_, {});
 }
 

@@ -52,7 +52,7 @@ class WaitTally {
   /// In one wait of the round, this miner has responded so long after all others.
   void add_lag(MinerIndex miner, Duration lag);
 
-  /// \param factor multiplies all times.
+  /// Returns the waits since begin(). \param factor multiplies all times.
   [[nodiscard]] RoundWaits finish(double factor);
 
  private:
@@ -60,6 +60,9 @@ class WaitTally {
     std::pair<WaitKind, std::optional<MinerIndex>> cause;
     Duration time;
   };
+
+  /// Writes the time of each kind to `waits_`, together with the miner that has the most of it.
+  void fill_parts(double factor);
 
   VirtualTime began_{}, covered_{};
   RoundWaits waits_;
