@@ -11,7 +11,11 @@
 namespace stakemine::study {
 namespace {
 
-// Absent if a run lacks the figure.
+// Two amounts of work count as the same if they differ by this share. Faults and quorums hit other updates if the
+// timing changes, so the work of two runs differs by chance.
+constexpr double kToleranceOfSameWork = 0.05;
+
+// Returns the means of a figure without and with the change. They are absent if a run lacks the figure.
 std::optional<BeforeAndAfter> paired_mean(std::span<const ProbePair> pairs,
                                           const std::function<std::optional<double>(const Probe&)>& figure) {
   BeforeAndAfter sum;
@@ -24,14 +28,20 @@ std::optional<BeforeAndAfter> paired_mean(std::span<const ProbePair> pairs,
   return BeforeAndAfter{sum.before / count, sum.after / count};
 }
 
-// The quotient of the two geometric means equals the mean factor, so the printed numbers agree.
+// Returns the geometric means of a figure without and with the change, or nothing if a run lacks the figure. Their
+// quotient equals the mean factor, so the printed numbers agree.
 std::optional<BeforeAndAfter> geometric_mean(std::span<const ProbePair> pairs, std::optional<double> Probe::*figure) {
-  const auto mean = paired_mean(pairs, [&](const Probe& one) { return std::log((one.*figure).value_or(NAN)); });
-  if (std::isnan(mean->before + mean->after)) return std::nullopt;
-  return BeforeAndAfter{std::exp(mean->before), std::exp(mean->after)};
+  const auto logarithm_or_nan = [&](const Probe& run) {
+    const double value = (run.*figure).value_or(NAN);
+    return std::log(value);
+  };
+  const BeforeAndAfter mean_logarithm = *paired_mean(pairs, logarithm_or_nan);
+  if (std::isnan(mean_logarithm.before + mean_logarithm.after)) return std::nullopt;
+  return BeforeAndAfter{std::exp(mean_logarithm.before), std::exp(mean_logarithm.after)};
 }
 
-// An advice has members of its own for the time and the lost work.
+// Lists the figures that the change makes worse, except the round time and the lost work. An advice has separate
+// members for these two.
 std::vector<Harm> harms_of_advice(std::span<const ProbePair> pairs) {
   FiguresOfRuns unchanged;
   FiguresOfRuns changed;
@@ -44,40 +54,83 @@ std::vector<Harm> harms_of_advice(std::span<const ProbePair> pairs) {
   return harms;
 }
 
+// Compares a figure of which more is better.
+ComparedFigure compare_rates(std::string_view metric, double before, double after) {
+  constexpr double kStalledRate = 1e-12;  // avoids a division by 0
+  return ComparedFigure{metric, before, after, after / std::max(before, kStalledRate)};
+}
+
+// Whether both runs have speed-ups that are relative to the same serial time for a unit of work. This holds if their
+// median speeds and their shares of committed rounds are equal.
+bool have_comparable_speed_ups(const Probe& before, const Probe& after) {
+  if (!before.speed_up || !after.speed_up) return false;
+  const bool did_work_before = before.work > 0;
+  if (!did_work_before) return *before.speed_up <= 0;
+  const auto serial_time_per_work = [](const Probe& run) { return *run.speed_up * run.time_s / run.work; };
+  const double ratio = serial_time_per_work(after) / serial_time_per_work(before);
+  return std::abs(ratio - 1) < kToleranceOfSameWork;
+}
+
+double decisions_in_one_round(const Probe& run) {
+  return run.decisions / run.rounds.value_or(1);
+}
+
+// Returns by how much a change does better than halving the loss of work. A loss counts as at least kNotableLoss. If
+// the change gets work done where none was, the margin is its useful share.
+double margin_of_saved_work(const Probe& before, const Probe& after) {
+  const bool makes_work_possible = before.work <= 0 && after.work > 0;
+  if (makes_work_possible) return after.useful_share;
+  const double saving = before.loss - after.loss;
+  const double required_saving = std::max(before.loss, kNotableLoss) / 2;
+  return saving - required_saving;
+}
+
+// Pairs an aim with the constraint that these margins are not negative.
+std::pair<AdviceAim, Constraint> aim_with_constraint(AdviceAim aim, const std::vector<double>& margins) {
+  if (ruling_on(margins) == Ruling::refuted) return {aim, kConstraintWithoutResult};
+  return {aim, Constraint{.holds = true, .slack = statistics::mean(margins), .margins = margins}};
+}
+
+bool has_drift_in_miniature(const LongRun& run) {
+  return run.is_miniature && run.throughput_factor() != 1;
+}
+
 }  // namespace
 
-// If both runs do the same work, the gain is the ratio of their times. Otherwise it is the ratio of their speed-ups,
-// provided that the median speed and the share of committed rounds are equal, or else that of their useful rates.
+// If both runs do the same work, the gain is the ratio of their times. Otherwise it is the ratio of their speed-ups if
+// these are comparable, or else that of their useful rates.
 ComparedFigure compare(const Probe& before, const Probe& after) {
-  // Faults and quorums hit other updates if the timing changes, so the work of two runs differs by chance.
-  constexpr double kSameWork = 0.05, kStalledRate = 1e-12;
-  const auto rate = [&](std::string_view metric, double without, double with) {
-    return ComparedFigure{metric, without, with, with / std::max(without, kStalledRate)};
-  };
-  const auto unit = [](const Probe& one) { return one.speed_up.value_or(0) * one.time_s / one.work; };
-  if (!before.time_to_target_s && after.work > 0 && std::abs(after.work - before.work) > kSameWork * before.work) {
-    if (before.speed_up && after.speed_up &&
-        (before.work > 0 ? std::abs(unit(after) / unit(before) - 1) < kSameWork : *before.speed_up <= 0))
-      return rate("speed_up", *before.speed_up, *after.speed_up);
-    if (before.useful_rate && after.useful_rate) return rate("useful_rate", *before.useful_rate, *after.useful_rate);
+  const bool reached_target_before = before.time_to_target_s.has_value();
+  const bool changes_work = after.work > 0 && std::abs(after.work - before.work) > kToleranceOfSameWork * before.work;
+  if (changes_work && !reached_target_before) {
+    if (have_comparable_speed_ups(before, after)) return compare_rates("speed_up", *before.speed_up, *after.speed_up);
+    if (before.useful_rate && after.useful_rate)
+      return compare_rates("useful_rate", *before.useful_rate, *after.useful_rate);
   }
-  const bool has_gain = after.time_s > 0 && after.work > 0 && (after.time_to_target_s || !before.time_to_target_s);
-  return {"virtual_time_s", before.time_s, after.time_s, has_gain ? before.time_s / after.time_s : 0};
+  const bool loses_target = reached_target_before && !after.time_to_target_s;
+  const bool has_gain = after.time_s > 0 && after.work > 0 && !loses_target;
+  const double gain = has_gain ? before.time_s / after.time_s : 0;
+  return {"virtual_time_s", before.time_s, after.time_s, gain};
 }
 
 SpeedFactor mean_of_factors(std::vector<double> factors) {
-  for (double& times : factors) times = std::log(times);
-  SpeedFactor mean{std::exp(statistics::mean(factors)), statistics::student_interval(factors)};
-  if (mean.interval) mean.interval = {std::exp(mean.interval->low), std::exp(mean.interval->high)};
+  std::vector<double> logarithms = std::move(factors);
+  for (double& value : logarithms) value = std::log(value);
+  SpeedFactor mean{.value = std::exp(statistics::mean(logarithms))};
+  const std::optional<statistics::Interval> interval = statistics::student_interval(logarithms);
+  if (interval) mean.interval = {std::exp(interval->low), std::exp(interval->high)};
   return mean;
 }
 
 std::optional<SpeedFactor> mean_factor(std::span<const ProbePair> pairs) {
   std::vector<double> factors;
-  for (const auto& [before, after] : pairs)
-    if (const double gain = compare(before, after).gain; before.work > 0 && gain > 0) factors.push_back(gain);
+  for (const auto& [before, after] : pairs) {
+    const double gain = compare(before, after).gain;
+    if (before.work > 0 && gain > 0) factors.push_back(gain);
+  }
   if (factors.empty()) return std::nullopt;
-  return factors.size() == 1 ? SpeedFactor{factors.front()} : mean_of_factors(std::move(factors));
+  if (factors.size() == 1) return SpeedFactor{factors.front()};
+  return mean_of_factors(std::move(factors));
 }
 
 bool has_not_failed(const Probe& before, const Probe& after) {
@@ -86,77 +139,106 @@ bool has_not_failed(const Probe& before, const Probe& after) {
   return after.outcome == Outcome::learned || after.outcome == Outcome::completed;
 }
 
-// A run that stops at a target may have fewer rounds.
+// Compare the decisions of a round and not their totals, because a run that stops at a target may have fewer rounds.
 bool keeps_everything(const Probe& before, const Probe& after) {
-  constexpr double kAll = 1 - 1e-9;
-  const auto decisions = [](const Probe& one) { return one.decisions / one.rounds.value_or(1); };
-  return after.work >= kAll * before.work && decisions(after) >= kAll * decisions(before);
+  constexpr double kAll = 1 - 1e-9;  // allows for rounding errors
+  const bool keeps_work = after.work >= kAll * before.work;
+  const bool keeps_decisions = decisions_in_one_round(after) >= kAll * decisions_in_one_round(before);
+  return keeps_work && keeps_decisions;
 }
 
 bool gives_up_sooner(std::span<const ProbePair> pairs) {
-  double before = 0, after = 0;
-  for (const ProbePair& pair : pairs) {
-    before += 1 - pair.first.loss;
-    after += 1 - pair.second.loss;
+  double done_before = 0;
+  double done_after = 0;
+  for (const auto& [before, after] : pairs) {
+    done_before += 1 - before.loss;
+    done_after += 1 - after.loss;
   }
-  return after < (1 - experiment::kToleratedLoss) * before;
+  return done_after < (1 - experiment::kToleratedLoss) * done_before;
 }
 
 double kept_share(std::span<const Probe> described, std::span<const Probe> other) {
-  const auto totals = [](std::span<const Probe> runs) {
-    std::pair sums{1e-12, 1e-12};
-    for (const Probe& run : runs)
-      sums = {sums.first + run.useful_share, sums.second + run.decisions / run.rounds.value_or(1)};
-    return sums;
+  // The sums begin above 0, so that their quotients are always defined.
+  struct Totals {
+    double useful_share = 1e-12;
+    double decisions = 1e-12;
   };
-  return std::min(totals(other).first / totals(described).first, totals(other).second / totals(described).second);
+  const auto totals_of_runs = [](std::span<const Probe> runs) {
+    Totals totals;
+    for (const Probe& run : runs) {
+      totals.useful_share += run.useful_share;
+      totals.decisions += decisions_in_one_round(run);
+    }
+    return totals;
+  };
+  const Totals full = totals_of_runs(described);
+  const Totals kept = totals_of_runs(other);
+  return std::min(kept.useful_share / full.useful_share, kept.decisions / full.decisions);
 }
 
-// With a target, less work in a round is acceptable, because the time to the target includes its effect. That time does
-// not include the effect of missed ratings. A change is not blamed for them if no rating arrived before it either.
 bool loses_work(std::span<const ProbePair> pairs) {
-  const double useful = paired_mean(pairs, &Probe::useful_share)->after;
+  // Compare the mean work that validators have rated. With a target, compare only the rated share: the time to the
+  // target includes the effect of less work in a round, but not that of missed ratings.
   const bool reaches_target = paired_mean(pairs, &Probe::time_to_target_s).has_value();
-  const BeforeAndAfter work = *paired_mean(pairs, reaches_target ? &Probe::rated_share : &Probe::rated_work);
-  const bool has_rated_nothing = work.before <= 0 && paired_mean(pairs, &Probe::work)->after > 0;
-  if (!has_rated_nothing && shortfall_of(work.after, work.before) > kToleratedShortfall) return true;
-  return std::ranges::any_of(pairs, [&](const ProbePair& pair) {
-    return pair.second.useful_share < std::min(useful, pair.first.useful_share) - kToleratedShortfall;
-  });
+  const auto rated_figure = reaches_target ? &Probe::rated_share : &Probe::rated_work;
+  const BeforeAndAfter rated = *paired_mean(pairs, rated_figure);
+  const bool falls_short = shortfall_of(rated.after, rated.before) > kToleratedShortfall;
+  // Excuse a change that does work, if no rating arrived before it either.
+  const bool is_excused = rated.before <= 0 && paired_mean(pairs, &Probe::work)->after > 0;
+  if (falls_short && !is_excused) return true;
+
+  // Look for a seed whose useful share is far below both the mean with the change, and its share without the change.
+  const double mean_useful_share = paired_mean(pairs, &Probe::useful_share)->after;
+  const auto is_outlier = [&](const ProbePair& pair) {
+    const auto& [before, after] = pair;
+    const double expected_share = std::min(mean_useful_share, before.useful_share);
+    return after.useful_share < expected_share - kToleratedShortfall;
+  };
+  return std::ranges::any_of(pairs, is_outlier);
 }
 
 // A model may lose one point of accuracy or AUC, or 1 % of its error. One that reaches the target is good enough.
 bool learns_less(std::span<const ProbePair> pairs) {
   constexpr double kSameQuality = 0.01 + 1e-9;
   using enum experiment::Measure;
-  const Probe& first = pairs.front().first;
-  if (first.measure == time || !first.quality ||
-      std::ranges::all_of(pairs, [](const ProbePair& pair) { return pair.second.time_to_target_s.has_value(); }))
-    return false;
-  const std::optional<BeforeAndAfter> mean = paired_mean(pairs, &Probe::quality);
-  if (!mean) return true;
-  if (first.measure == accuracy || first.measure == auc) return mean->before - mean->after > kSameQuality;
-  return mean->after - mean->before > kSameQuality * std::abs(mean->before);
+  const Probe& first_run = pairs.front().first;
+  const bool has_quality = first_run.measure != time && first_run.quality.has_value();
+  if (!has_quality) return false;
+  const auto reaches_target = [](const ProbePair& pair) { return pair.second.time_to_target_s.has_value(); };
+  if (std::ranges::all_of(pairs, reaches_target)) return false;
+
+  const std::optional<BeforeAndAfter> quality = paired_mean(pairs, &Probe::quality);
+  if (!quality) return true;
+  const bool is_higher_better = first_run.measure == accuracy || first_run.measure == auc;
+  if (is_higher_better) return quality->before - quality->after > kSameQuality;
+  return quality->after - quality->before > kSameQuality * std::abs(quality->before);
 }
 
 std::pair<AdviceAim, Constraint> best_aim(std::span<const ProbePair> pairs) {
-  constexpr double kLeastRescued = 0.1;  // of the seeds
-  std::vector<double> target, speed, lost_work;
+  // The change must reach a missed target under at least this share of the seeds.
+  constexpr double kLeastRescued = 0.1;
+
+  // Measure under each seed by how much the change achieves each aim.
+  std::vector<double> target_margins;
+  std::vector<double> speed_margins;
+  std::vector<double> lost_work_margins;
   for (const auto& [before, after] : pairs) {
     const double gain = compare(before, after).gain;
-    if (before.work > 0 && gain <= 0) return {AdviceAim::speed, kConstraintWithoutResult};
-    if (before.work > 0) speed.push_back(std::log(gain / kLeastGain));
-    target.push_back((after.time_to_target_s && !before.time_to_target_s ? 1 : 0) - kLeastRescued);
-    const double saved = before.loss - after.loss - std::max(before.loss, kNotableLoss) / 2;
-    lost_work.push_back(before.work <= 0 && after.work > 0 ? after.useful_share : saved);
+    if (before.work > 0) {
+      if (gain <= 0) return {AdviceAim::speed, kConstraintWithoutResult};
+      speed_margins.push_back(std::log(gain / kLeastGain));
+    }
+    const bool reaches_missed_target = after.time_to_target_s && !before.time_to_target_s;
+    target_margins.push_back((reaches_missed_target ? 1 : 0) - kLeastRescued);
+    lost_work_margins.push_back(margin_of_saved_work(before, after));
   }
-  const auto constraint = [](AdviceAim aim, const std::vector<double>& margins) {
-    const bool holds = ruling_on(margins) != Ruling::refuted;
-    return std::pair{aim, holds ? Constraint{true, statistics::mean(margins), margins} : kConstraintWithoutResult};
-  };
-  return std::ranges::max({constraint(AdviceAim::target, target), constraint(AdviceAim::speed, speed),
-                           constraint(AdviceAim::lost_work, lost_work)},
-                          {}, [](const auto& one) { return one.second.ruling(); });
+
+  // Take the aim with the best ruling. The earlier aim wins a tie.
+  const auto aims = {aim_with_constraint(AdviceAim::target, target_margins),
+                     aim_with_constraint(AdviceAim::speed, speed_margins),
+                     aim_with_constraint(AdviceAim::lost_work, lost_work_margins)};
+  const auto ruling_on_aim = [](const std::pair<AdviceAim, Constraint>& aim) { return aim.second.ruling(); };
+  return std::ranges::max(aims, {}, ruling_on_aim);
 }
 
 Remedy remedy_of_means(std::span<const ProbePair> pairs, std::uint64_t nodes) {
@@ -166,14 +248,16 @@ Remedy remedy_of_means(std::span<const ProbePair> pairs, std::uint64_t nodes) {
                     .harms = harms_of_advice(pairs),
                     .round_s = paired_mean(pairs, &Probe::round_s),
                     .lost_work_share = paired_mean(pairs, &Probe::lost_work_share)};
-  std::vector<double> times_s;
+  check.idle_share = paired_mean(pairs, [&](const Probe& run) { return idle_share_of(run, nodes); });
+
+  std::vector<double> times_to_target_s;
   for (const auto& [before, after] : pairs) {
     check.worst_lost_share = std::max(check.worst_lost_share, after.lost_share);
-    if (after.time_to_target_s) times_s.push_back(*after.time_to_target_s);
+    if (after.time_to_target_s) times_to_target_s.push_back(*after.time_to_target_s);
   }
-  check.idle_share = paired_mean(pairs, [&](const Probe& one) { return idle_share_of(one, nodes); });
-  check.reached = times_s.size();
-  if (check.reached == pairs.size()) check.time_to_target_s = statistics::mean(times_s);
+  check.reached = times_to_target_s.size();
+  if (check.reached == pairs.size()) check.time_to_target_s = statistics::mean(times_to_target_s);
+
   Remedy remedy;
   remedy.factor = mean_factor(pairs);
   remedy.mean_round_s = geometric_mean(pairs, &Probe::round_s);
@@ -193,27 +277,34 @@ void add_first_seed(const ProbePair& first, Remedy& remedy) {
   remedy.after = figure.after;
 }
 
-// A faster network ends its rounds sooner, so it meets fewer of the outages that build up over time.
+// Short runs can overrate a change: a faster network ends its rounds sooner, so it meets fewer of the outages that
+// build up over time.
 bool lasts_in_longer_runs(const LongRun& before, const LongRun& after, Remedy& remedy) {
-  if (after.revised(Ruling::confirmed) != Ruling::confirmed) return false;
+  const bool holds_in_longer_runs = after.revised(Ruling::confirmed) == Ruling::confirmed;
+  if (!holds_in_longer_runs) return false;
   remedy.check->long_run_loss = after.differing_value("lost_share");
   remedy.check->long_run_round_s = after.differing_value("round_s");
   if (!remedy.factor || before.throughput_factor() <= 0) return true;
-  const double drift = after.throughput_factor() / before.throughput_factor(), gain = drift * remedy.factor->value;
-  std::optional<statistics::Interval>& interval = remedy.factor->interval;
-  // A drift has passed its own test against chance, so the wide interval of a few seeds does not excuse it.
+
+  // The drift is the factor by which longer runs change the gain. Ignore only a small one. A drift has passed its own
+  // test against chance, so the wide interval of a few seeds does not excuse it.
+  const double drift = after.throughput_factor() / before.throughput_factor();
   if (std::abs(drift - 1) <= kNotableDrift) return true;
-  const auto drifts_in_miniature = [](const LongRun& run) { return run.is_miniature && run.throughput_factor() != 1; };
-  if (drifts_in_miniature(before) || drifts_in_miniature(after)) return drift > 1;  // It gives no figure.
-  remedy.check->long_run_gain = gain;
+  // Take only the direction of the drift from a miniature, which gives no figure for the real network.
+  if (has_drift_in_miniature(before) || has_drift_in_miniature(after)) return drift > 1;
+
+  const double long_run_gain = drift * remedy.factor->value;
+  remedy.check->long_run_gain = long_run_gain;
   if (drift < 1) return false;
-  remedy.factor->value = gain;
+  remedy.factor->value = long_run_gain;
+  std::optional<statistics::Interval>& interval = remedy.factor->interval;
   if (interval) interval = {drift * interval->low, drift * interval->high};
   return true;
 }
 
 double idle_share_of(const Probe& run, std::uint64_t nodes) {
-  return std::max(0.0, 1 - run.participants.value_or(0) / static_cast<double>(nodes));
+  const double working_share = run.participants.value_or(0) / static_cast<double>(nodes);
+  return std::max(0.0, 1 - working_share);
 }
 
 }  // namespace stakemine::study

@@ -14,30 +14,35 @@ namespace stakemine::study {
 /// A smaller share of lost shards is not worth an advice of its own.
 inline constexpr double kNotableLoss = 0.05;
 
+/// Holds two runs under the same seed: first the one without the change, and then the one with it.
 using ProbePair = std::pair<Probe, Probe>;
 
 /// A figure of summary.json that tells the gain.
 struct ComparedFigure {
   std::string_view metric;
-  double before = 0, after = 0;
+  double before = 0;
+  double after = 0;
   double gain = 0;  ///< 0 if the change misses a target that was reached
 };
+/// Measures the factor by which a change speeds up a run.
 [[nodiscard]] ComparedFigure compare(const Probe& before, const Probe& after);
-/// Quotients are averaged as logarithms, so that twice as fast and half as fast cancel out.
+/// Returns the geometric mean with its interval, so that twice as fast and half as fast cancel out.
 [[nodiscard]] SpeedFactor mean_of_factors(std::vector<double> factors);
-/// Absent if no pair has done work.
+/// Returns the geometric mean of the gains. Absent if no pair has done work.
 [[nodiscard]] std::optional<SpeedFactor> mean_factor(std::span<const ProbePair> pairs);
 
-/// A change is not blamed for a model that learns nothing, if the unchanged network learns nothing either.
+/// Whether the run with the change has a good outcome. A change is not blamed for a model that learns nothing, if the
+/// unchanged network learns nothing either.
 [[nodiscard]] bool has_not_failed(const Probe& before, const Probe& after);
 /// Whether the change keeps all the work and all the decisions of a round.
 [[nodiscard]] bool keeps_everything(const Probe& before, const Probe& after);
-/// A network that loses more of its job may be faster only because it gives up sooner.
+/// Whether the changed network loses notably more of its job. It may then be faster only because it gives up sooner.
 [[nodiscard]] bool gives_up_sooner(std::span<const ProbePair> pairs);
 /// The share of its useful work and of its decisions that a changed network keeps on other hardware.
 [[nodiscard]] double kept_share(std::span<const Probe> described, std::span<const Probe> other);
 /// Whether the change does too little work in the mean, or under one seed loses ten points more than its mean shows.
 [[nodiscard]] bool loses_work(std::span<const ProbePair> pairs);
+/// Whether the change gives a worse model. \param pairs at least one.
 [[nodiscard]] bool learns_less(std::span<const ProbePair> pairs);
 /// The aim with the best evidence, and the constraint that the change achieves it.
 [[nodiscard]] std::pair<AdviceAim, Constraint> best_aim(std::span<const ProbePair> pairs);

@@ -19,7 +19,8 @@ class Budget {
   Budget(const ScaleStudy& study, double messages_of_curve)
       : total_(std::max(kLeastDefaultBudget, kCurvesOfBudget * messages_of_curve)) {
     const ScaleOptions& options = study.options();
-    if (options.miniature >= study.sizes().back()) total_ = INFINITY;
+    const bool uses_only_real_sizes = options.miniature >= study.sizes().back();
+    if (uses_only_real_sizes) total_ = INFINITY;
     if (options.budget) total_ = static_cast<double>(*options.budget);
   }
 
@@ -31,7 +32,9 @@ class Budget {
   [[nodiscard]] double of_extras() const { return total_ / kExtras; }
 
  private:
-  static constexpr double kCurvesOfBudget = 10, kSamples = 40, kExtras = 10;
+  static constexpr double kCurvesOfBudget = 10;  // the default budget, as a multiple of the messages of the curve
+  static constexpr double kSamples = 40;
+  static constexpr double kExtras = 10;
 
   double total_;
 };

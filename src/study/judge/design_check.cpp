@@ -10,38 +10,51 @@
 namespace stakemine::study {
 namespace {
 
+// Offers the designs of a study to the judge: first the chosen one, and then the next best ones.
 class DesignSource final : public CandidateSource {
  public:
   DesignSource(const Goal& goal, SeedRange seeds, const DesignTools& tools, SearchResult& result)
       : goal_(goal), seeds_(seeds), tools_(tools), result_(result) {}
 
+  // Does the work of check_designs().
   bool run() && {
-    admit(*result_.chosen);
-    const bool is_complete =
-        tools_.old_rules ? decide_as_old_judge(judge_, *this, seeds_) : judge_.decide(*this, seeds_);
-    if (present().design.runs.empty()) result_.checks.pop_back();
-    if (const DesignCheck* const best = best_tested(result_.checks)) {
+    try_as_candidate(*result_.chosen);
+    const bool is_complete = ask_judge();
+    if (present_check().design.runs.empty()) result_.checks.pop_back();
+    const DesignCheck* const best = best_tested(result_.checks);
+    if (best != nullptr) {
       result_.chosen = best->index;
-      repeat(result_.checks[static_cast<std::size_t>(best - result_.checks.data())]);
+      const auto index_of_check = static_cast<std::size_t>(best - result_.checks.data());
+      check_in_longer_runs(result_.checks[index_of_check]);
     }
     return is_complete && !lacks_runs_;
   }
 
  private:
-  [[nodiscard]] DesignCheck& present() const { return result_.checks.back(); }
-  void record(Ruling ruling) override { present().ruling = ruling; }
-
-  JudgeRules rules() override {
-    const Design& design = result_.designs[present().index];
-    const double shards = design.runs.front().work.value_or(RunWork{}).assigned;
-    return tools_.old_rules.value_or(JudgeRules::of(tools_.config(present().index), design.changes, shards));
+  // Returns false if a run is missing.
+  bool ask_judge() {
+    if (tools_.old_rules) return decide_as_old_judge(judge_, *this, seeds_);
+    return judge_.decide(*this, seeds_);
   }
 
+  [[nodiscard]] DesignCheck& present_check() const { return result_.checks.back(); }
+  void record(Ruling ruling) override { present_check().ruling = ruling; }
+
+  JudgeRules rules() override {
+    const std::size_t index = present_check().index;
+    const Design& design = result_.designs[index];
+    const double shards = design.runs.front().work.value_or(RunWork{}).assigned;
+    const JudgeRules current_rules = JudgeRules::of(tools_.config(index), design.changes, shards);
+    return tools_.old_rules.value_or(current_rules);
+  }
+
+  // Runs the present candidate, and keeps these runs in its check.
   std::optional<Sample> measure(SeedRange seeds, Hardware hardware) override {
-    DesignCheck& check = present();
+    DesignCheck& check = present_check();
     Design fresh = result_.designs[check.index];
     fresh.runs.clear();
-    if (!tools_.fill(check.index, fresh, seeds, hardware)) return std::nullopt;
+    const bool has_all_runs = tools_.fill(check.index, fresh, seeds, hardware);
+    if (!has_all_runs) return std::nullopt;
     switch (hardware) {
       case Hardware::as_described:
         check.design = fresh;
@@ -56,16 +69,19 @@ class DesignSource final : public CandidateSource {
     return sample_of(goal_, fresh);
   }
 
-  // The design stays the answer if it fails in longer runs, because the user may mean a short job.
-  void repeat(DesignCheck& check) {
+  // Repeats a design for longer, and lowers its ruling if it fails there. The design stays the answer even then,
+  // because the user may mean a short job.
+  void check_in_longer_runs(DesignCheck& check) {
     if (tools_.long_runs == nullptr) return;
     LongRunSubject subject{.name = text_of_changes(check.design.changes),
                            .config = [&] { return tools_.config(check.index); },
                            .first_trial = {.seed = check.design.runs.front().seed},
                            .layout = goal_.layout,
                            .figures = watched_figures(goal_)};
+    // Take the runs as far as their seeds are consecutive. An axis of seeds leaves gaps.
     for (const RunView& run : check.design.runs) {
-      if (run.seed != subject.first_trial.seed + subject.short_runs.size()) break;  // An axis of seeds leaves gaps.
+      const std::uint64_t next_seed = subject.first_trial.seed + subject.short_runs.size();
+      if (run.seed != next_seed) break;
       subject.short_runs.push_back(run);
     }
     check.long_run = repeat_for_longer(std::move(subject), *tools_.long_runs);
@@ -74,46 +90,78 @@ class DesignSource final : public CandidateSource {
     lacks_runs_ = lacks_runs_ || check.long_run->lacks_runs;
   }
 
-  // Whether the next design has more slack than the failed one under the study's own seeds. If not, it could pass only
-  // by luck. These seeds say nothing if a rare fault or a time limit has caused the failure.
+  // Whether the next design has more slack than the failed one under the seeds of the study, in each constraint that is
+  // in doubt. If not, it could pass only by luck.
   [[nodiscard]] bool may_be_safer(const Sample& next) const {
-    const Sample fresh = sample_of(goal_, present().design), own = sample_of(goal_, result_.designs[present().index]);
-    if (own.runs.front().unobserved_faults || !present().slower.runs.empty()) return true;
-    for (std::size_t i = 0; i < own.constraints.size(); ++i) {
-      const bool is_in_doubt = fresh.constraints[i].ruling() != Ruling::confirmed && fresh.constraints[i].varies();
-      const bool tells = own.constraints[i].varies() || own.runs.size() == 1;
-      if (is_in_doubt && tells && next.constraints[i].slack <= own.constraints[i].slack) return false;
+    const DesignCheck& failed = present_check();
+    const Sample on_new_seeds = sample_of(goal_, failed.design);
+    const Sample on_study_seeds = sample_of(goal_, result_.designs[failed.index]);
+    // Accept any design if a rare fault or a time limit may have caused the failure. The seeds of the study say nothing
+    // about these.
+    const bool has_chance_faults = on_study_seeds.runs.front().unobserved_faults.has_value();
+    const bool has_tested_time_limit = !failed.slower.runs.empty();
+    if (has_chance_faults || has_tested_time_limit) return true;
+
+    for (std::size_t i = 0; i < on_study_seeds.constraints.size(); ++i) {
+      const Constraint& in_check = on_new_seeds.constraints[i];
+      const Constraint& in_study = on_study_seeds.constraints[i];
+      const bool is_in_doubt = in_check.ruling() != Ruling::confirmed && in_check.varies();
+      const bool is_slack_informative = in_study.varies() || on_study_seeds.runs.size() == 1;
+      const bool has_no_more_slack = next.constraints[i].slack <= in_study.slack;
+      if (is_in_doubt && is_slack_informative && has_no_more_slack) return false;
     }
     return true;
   }
 
-  // Makes a design the candidate if it meets the goal under all seeds of the study, and has had no check.
-  bool admit(std::size_t index) {
+  // Makes a design the candidate if it has had no check, meets the goal under all seeds of the study, and may be safer
+  // than the present candidate. Returns whether it did.
+  bool try_as_candidate(std::size_t index) {
     Design& design = result_.designs[index];
-    if (lacks_runs_ || result_.check_of(index) != nullptr || !standing_of(goal_, design).meets()) return false;
+    const bool has_had_check = result_.check_of(index) != nullptr;
+    if (lacks_runs_ || has_had_check) return false;
+    if (!standing_of(goal_, design).meets()) return false;
     if (!design.has_all_seeds) {
-      design.has_all_seeds = tools_.fill(index, design, {1, seeds_.first - 1}, Hardware::as_described);
+      // Run the other seeds of the study, and then judge the design again.
+      const SeedRange other_seeds{.first = 1, .count = seeds_.first - 1};
+      design.has_all_seeds = tools_.fill(index, design, other_seeds, Hardware::as_described);
       lacks_runs_ = !design.has_all_seeds;
-      return admit(index);
+      return try_as_candidate(index);
     }
     const Sample sample = sample_of(goal_, design);
-    if (!result_.checks.empty() && !tools_.old_rules && !may_be_safer(sample)) return false;
+    const bool must_be_safer = !result_.checks.empty() && !tools_.old_rules;
+    if (must_be_safer && !may_be_safer(sample)) return false;
     judge_.learn_misses(sample);
     result_.checks.push_back({index});
     return true;
   }
 
+  // Whether a further design may get a check. By the old rules, the present one must have a result and be refuted.
+  [[nodiscard]] bool may_check_further_design() const {
+    constexpr std::size_t kMostChecks = 8;
+    constexpr std::size_t kMostOldChecks = 5;
+    if (!tools_.old_rules) return result_.checks.size() != kMostChecks;
+    if (present_check().ruling != Ruling::refuted) return false;
+    const bool has_result = criteria_of(goal_, present_check().design).has_value();
+    return has_result && result_.checks.size() != kMostOldChecks;
+  }
+
+  // Tries the design that the search proposes, and then all designs from the best to the worst.
   bool fall_back() override {
-    constexpr std::size_t kMostChecks = 8, kMostOldChecks = 5;
-    if (tools_.old_rules && (present().ruling != Ruling::refuted || !criteria_of(goal_, present().design)))
-      return false;
-    if (result_.checks.size() == (tools_.old_rules ? kMostOldChecks : kMostChecks)) return false;
-    if (const auto index = tools_.propose ? tools_.propose(present()) : std::nullopt; index && admit(*index))
-      return true;
+    if (!may_check_further_design()) return false;
+    if (tools_.propose) {
+      const std::optional<std::size_t> proposed = tools_.propose(present_check());
+      if (proposed && try_as_candidate(*proposed)) return true;
+    }
     std::vector<std::pair<Standing, std::size_t>> ranked;
-    for (const Design& design : result_.designs) ranked.emplace_back(standing_of(goal_, design), ranked.size());
+    for (std::size_t index = 0; index < result_.designs.size(); ++index)
+      ranked.emplace_back(standing_of(goal_, result_.designs[index]), index);
     std::ranges::sort(ranked);
-    return std::ranges::any_of(ranked, [this](const auto& one) { return admit(one.second); });
+    bool has_candidate = false;
+    for (const auto& [standing, index] : ranked) {
+      has_candidate = try_as_candidate(index);
+      if (has_candidate) break;
+    }
+    return has_candidate;
   }
 
   const Goal& goal_;

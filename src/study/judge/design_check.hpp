@@ -23,14 +23,14 @@ struct SearchResult {
   std::vector<DesignCheck> checks{};
   std::vector<std::size_t> axes_at_end{};  ///< the ranges at whose end the chosen design lies
 
-  /// Null if the design has had none.
+  /// Returns the check of the design with this index, or null if the design has had none.
   [[nodiscard]] const DesignCheck* check_of(std::optional<std::size_t> index) const;
 };
 
 /// The functions by which the test reaches the study. They identify a design by its index.
 struct DesignTools {
   std::function<experiment::ExperimentConfig(std::size_t)> config;
-  /// Appends the runs of a design to this one. Returns false if some are missing.
+  /// Runs the design with this index, and appends the runs to the given Design. Returns false if some are missing.
   std::function<bool(std::size_t, Design&, SeedRange, Hardware)> fill;
   /// May add designs, and name one that avoids the failure of this check.
   std::function<std::optional<std::size_t>(const DesignCheck&)> propose{};

@@ -12,32 +12,39 @@ namespace stakemine::study {
 Goal goal_of_plan(const PlanConfig& plan, const config::Condition& condition) {
   Goal goal{.ignores_outcomes = plan.has_old_journal};
   std::vector<std::string> paths;
-  const auto require = [&](const config::Condition& one) {
-    goal.requirements.push_back({.figure = {one.figure, one.figure, paths.size()}, .condition = one});
-    paths.push_back(one.figure);
+  const auto require = [&](const config::Condition& written) {
+    const std::size_t metric = paths.size();
+    goal.requirements.push_back({.figure = {written.figure, written.figure, metric}, .condition = written});
+    paths.push_back(written.figure);
   };
   require(condition);
-  std::ranges::for_each(plan.further_conditions, require);
-  goal.layout = {RecordLayout::Kind::plan, std::move(paths), plan.has_old_journal ? traits_by_name : traits_of};
+  for (const config::Condition& further : plan.further_conditions) require(further);
+  const RecordLayout::TraitsOf traits = plan.has_old_journal ? traits_by_name : traits_of;
+  goal.layout = {RecordLayout::Kind::plan, std::move(paths), traits};
   return goal;
 }
 
 void complete_goal(Goal& goal, const PlanConfig& plan, std::span<const PlanAttempt> first) {
   Variation variation{.paths = {config::pointer_tokens(plan.pointer)}, .is_one_number = true};
   std::vector<Design> designs;
-  for (const PlanAttempt& attempt : first)
-    for (const RunView& run : designs.emplace_back(design_of(goal, attempt)).runs) {
-      variation.has_stop = variation.has_stop || run.has_stop;
-      variation.has_counted_quorum = variation.has_counted_quorum || has_counted_quorum(run.figures);
-      variation.has_ratings = variation.has_ratings || has_ratings(run.key_figures);
+  for (const PlanAttempt& attempt : first) designs.push_back(design_of(goal, attempt));
+  for (const Design& design : designs) {
+    for (const RunView& run : design.runs) {
+      if (run.has_stop) variation.has_stop = true;
+      if (has_counted_quorum(run.figures)) variation.has_counted_quorum = true;
+      if (has_ratings(run.key_figures)) variation.has_ratings = true;
     }
+  }
   add_implied_requirements(goal, variation);
   find_most_work(goal, designs);
 }
 
 Design design_of(const Goal& goal, const PlanAttempt& attempt) {
   Design design{.has_all_seeds = true};
-  for (const PlanRun& run : attempt.runs) design.runs.push_back(goal.layout.view(run, design.runs.size()));
+  for (const PlanRun& run : attempt.runs) {
+    const std::uint64_t repetition = design.runs.size();
+    design.runs.push_back(goal.layout.view(run, repetition));
+  }
   return design;
 }
 
@@ -45,14 +52,23 @@ void judge_attempt(const Goal& goal, PlanAttempt& attempt) {
   const Design design = design_of(goal, attempt);
   attempt.meets = standing_of(goal, design).meets();
   attempt.may_meet = sample_of(goal, design).may_hold();
-  attempt.mean = design.pooled(0);
+  attempt.mean = design.pooled(0);  // Metric 0 is the figure of the first condition.
+
   attempt.further_means.clear();
-  for (const Requirement& one : std::span{goal.requirements}.subspan(1)) {
-    const std::optional<double> figure = figure_in(design, one);
-    if (!one.is_implied) attempt.further_means.push_back(figure);
-    if (!one.is_implied || one.holds(*figure)) continue;
-    if (one.work) attempt.loses_too_much = attempt.mean.has_value();
-    if (!one.work) attempt.misses_stop = true;
+  const auto further_requirements = std::span{goal.requirements}.subspan(1);
+  for (const Requirement& requirement : further_requirements) {
+    const std::optional<double> figure = figure_in(design, requirement);
+    if (!requirement.is_implied) {
+      attempt.further_means.push_back(figure);
+      continue;
+    }
+    if (requirement.holds(*figure)) continue;
+    // Note which implied requirement fails. It demands either useful work, or that the runs reach their "stop_when".
+    if (requirement.work) {
+      attempt.loses_too_much = attempt.mean.has_value();
+    } else {
+      attempt.misses_stop = true;
+    }
   }
 }
 

@@ -10,7 +10,7 @@ namespace {
 
 std::map<std::uint64_t, std::vector<Observation>> by_setting(std::span<const Observation> runs) {
   std::map<std::uint64_t, std::vector<Observation>> settings;
-  for (const Observation& one : runs) settings[one.setting].push_back(one);
+  for (const Observation& run : runs) settings[run.setting].push_back(run);
   return settings;
 }
 
@@ -19,24 +19,34 @@ std::map<std::uint64_t, std::vector<Observation>> by_setting(std::span<const Obs
 // taken, because with equal times or equal work one of the two is a plain mean.
 double jackknife_excess(double weight, double relative_value, double runs) {
   const double leverage = weight * std::min(1.0, relative_value);  // 1 for an average run
-  return leverage > 1 && leverage < runs ? (leverage - 1) / (runs - leverage) : 0;
+  const bool needs_correction = leverage > 1 && leverage < runs;
+  if (!needs_correction) return 0;
+  return (leverage - 1) / (runs - leverage);
 }
 
-// A rate's interval is symmetric on a logarithmic scale, and so is the upper end of a loss's. If no run has lost much,
-// the rule of three still allows 3 of n assignments to be lost (Hanley and Lippman-Hand 1983).
+// Returns the 95 % interval of the sample's mean. It is Student's, with corrections for rates and losses.
 std::optional<statistics::Interval> interval_of_sample(const Estimator& estimator, std::span<const double> sample,
                                                        double assignments_at_risk) {
+  const bool is_rate = estimator.kind == FigureKind::rate;
+  const bool is_loss = estimator.kind == FigureKind::loss;
   std::optional<statistics::Interval> interval = statistics::student_interval(sample, estimator.range);
-  if (!interval || (estimator.kind != FigureKind::rate && estimator.kind != FigureKind::loss)) return interval;
-  const double middle = statistics::mean(sample);
-  if (middle > 0) {
-    const double factor = std::exp(statistics::student_interval(sample).value_or(*interval).high / middle - 1);
-    interval->high = middle * factor;
-    if (estimator.kind == FigureKind::rate) interval->low = middle / factor;
+  if (!interval) return interval;
+  if (!is_rate && !is_loss) return interval;
+
+  // Compute the upper end on a logarithmic scale. A rate's interval is symmetric on that scale.
+  const double mean = statistics::mean(sample);
+  if (mean > 0) {
+    const double unbounded_high = statistics::student_interval(sample).value_or(*interval).high;
+    const double factor = std::exp(unbounded_high / mean - 1);
+    interval->high = mean * factor;
+    if (is_rate) interval->low = mean / factor;
   }
-  if (estimator.kind == FigureKind::loss && assignments_at_risk > 0)
-    interval->high = std::max(interval->high, 3 / assignments_at_risk);
-  interval->high = std::min(interval->high, std::max(middle, estimator.range.high));
+  // Apply the rule of three: even if no run has lost much, 3 of n assignments may be lost (Hanley and Lippman-Hand
+  // 1983).
+  if (is_loss && assignments_at_risk > 0) interval->high = std::max(interval->high, 3 / assignments_at_risk);
+  // End the interval with the range of the figure, but not below the mean.
+  const double ceiling = std::max(mean, estimator.range.high);
+  interval->high = std::min(interval->high, ceiling);
   return interval;
 }
 
@@ -45,35 +55,43 @@ bool is_clearly_positive(std::span<const double> sample) {
   return interval && interval->low > 0;
 }
 
-// Wilcoxon's rank-sum test for samples that do not overlap. By chance, one of (n + m choose n) orders puts all of the
-// first above the second, so it needs four seeds on each side.
+// Whether all n values of `more` lie above all m values of `less`, and the seeds are too many for that to be chance.
+// This is Wilcoxon's rank-sum test for samples that do not overlap. By chance, one of (n + m choose n) orders puts all
+// of the first above the second, so the test needs four seeds on each side.
 bool is_above_in_all_runs(const FigureEstimate& more, const FigureEstimate& less) {
-  double orders = 1;
+  double orders = 1;  // (n + m choose n)
   for (std::size_t i = 1; i <= less.by_seed.size(); ++i)
     orders *= static_cast<double>(more.by_seed.size() + i) / static_cast<double>(i);
-  const auto value = [](const auto& entry) { return entry.second; };
-  const double least = std::ranges::min_element(more.by_seed, {}, value)->second;
-  const double rival = std::ranges::max_element(less.by_seed, {}, value)->second;
-  return 2 / orders <= 1 - statistics::kConfidence && least - rival > kLeastDifference * std::abs(least);
+  const double two_sided_p_value = 2 / orders;
+  const bool has_enough_seeds = two_sided_p_value <= 1 - statistics::kConfidence;
+
+  const auto value_of_seed = [](const auto& entry) { return entry.second; };
+  const double lowest_of_more = std::ranges::min_element(more.by_seed, {}, value_of_seed)->second;
+  const double highest_of_less = std::ranges::max_element(less.by_seed, {}, value_of_seed)->second;
+  const double gap = lowest_of_more - highest_of_less;
+  return has_enough_seeds && gap > kLeastDifference * std::abs(lowest_of_more);
 }
 
-// Whether a single run lies beyond the other's 95 % prediction interval, on a logarithmic scale. Its own spread is
-// unknown, so it must do that by a factor of two. A fault can put a run anywhere.
+// Whether a single run lies beyond the 95 % prediction interval of several runs, on a logarithmic scale. The spread of
+// the single run is unknown, so it must lie beyond it by a factor of two.
 bool is_far_outside(const FigureEstimate& single, const FigureEstimate& several) {
-  std::vector<double> logarithms;
-  for (const auto& [seed, value] : several.by_seed) logarithms.push_back(std::log(value / single.value));
-  const double mean = statistics::mean(logarithms);
-  if (logarithms.size() < 3 || single.has_chance_faults || !std::isfinite(mean)) return false;
-  const double error = statistics::student_interval(logarithms)->high - mean;
-  return std::abs(mean) > std::log(2) + error * std::sqrt(static_cast<double>(logarithms.size() + 1));
+  constexpr std::size_t kMinRuns = 3;
+  std::vector<double> log_ratios;
+  for (const auto& [seed, value] : several.by_seed) log_ratios.push_back(std::log(value / single.value));
+  const double mean = statistics::mean(log_ratios);
+  if (log_ratios.size() < kMinRuns || !std::isfinite(mean)) return false;
+  if (single.has_chance_faults) return false;  // A fault can put a run anywhere.
+  const double error_of_mean = statistics::student_interval(log_ratios)->high - mean;
+  const double error_of_prediction = error_of_mean * std::sqrt(static_cast<double>(log_ratios.size() + 1));
+  return std::abs(mean) > std::log(2) + error_of_prediction;
 }
 
 }  // namespace
 
 bool may_hide_rare_fault(std::span<const RunFacts> runs) {
-  std::uint64_t in_all_runs = ~std::uint64_t{0};
-  for (const RunFacts& run : runs) in_all_runs &= run.unobserved_faults.value_or(0);
-  return in_all_runs != 0 && runs.size() < kSeedsWithoutLoss;
+  std::uint64_t unobserved_in_all_runs = ~std::uint64_t{0};  // a bit for each fault
+  for (const RunFacts& run : runs) unobserved_in_all_runs &= run.unobserved_faults.value_or(0);
+  return unobserved_in_all_runs != 0 && runs.size() < kSeedsWithoutLoss;
 }
 
 Estimator estimator_of(std::string_view path) {
@@ -82,8 +100,12 @@ Estimator estimator_of(std::string_view path) {
 }
 
 double pooled_value(FigureKind kind, std::span<const Observation> runs) {
-  // The sum of equal figures can be rounded, and their mean then lie on the wrong side of an equal limit.
-  if (std::ranges::count(runs, runs.front().value, &Observation::value) == std::ssize(runs)) return runs.front().value;
+  // Return equal values as they are. Their sum can be rounded, and their mean then lie on the wrong side of an equal
+  // limit.
+  const double first_value = runs.front().value;
+  const bool are_all_equal = std::ranges::count(runs, first_value, &Observation::value) == std::ssize(runs);
+  if (are_all_equal) return first_value;
+
   const std::vector<double> weights = weights_of(kind, runs);
   double sum = 0;
   for (std::size_t i = 0; i < runs.size(); ++i) sum += weights[i] * runs[i].value;
@@ -93,14 +115,18 @@ double pooled_value(FigureKind kind, std::span<const Observation> runs) {
 std::vector<double> weights_of(FigureKind kind, std::span<const Observation> runs) {
   std::vector<double> weights(runs.size(), 1);
   if (kind != FigureKind::rate) return weights;
-  std::map<std::uint64_t, double> total_s, counts;
-  for (const Observation& one : runs) {
-    total_s[one.setting] += one.run.time_s;
-    ++counts[one.setting];
+
+  // Weigh each run by its time, relative to the mean time in its setting.
+  std::map<std::uint64_t, double> total_s;  // by setting
+  std::map<std::uint64_t, double> counts;   // by setting
+  for (const Observation& observation : runs) {
+    total_s[observation.setting] += observation.run.time_s;
+    ++counts[observation.setting];
   }
-  for (std::size_t i = 0; i < runs.size(); ++i)
-    if (const std::uint64_t setting = runs[i].setting; total_s[setting] > 0)
-      weights[i] = runs[i].run.time_s * counts[setting] / total_s[setting];
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    const std::uint64_t setting = runs[i].setting;
+    if (total_s[setting] > 0) weights[i] = runs[i].run.time_s * counts[setting] / total_s[setting];
+  }
   return weights;
 }
 
@@ -108,67 +134,98 @@ std::vector<double> linearised(FigureKind kind, std::span<const Observation> run
   std::vector<double> values(runs.size());
   std::ranges::transform(runs, values.begin(), &Observation::value);
   if (kind != FigureKind::rate) return values;
+
+  // Estimate the rate of each setting.
   struct Pool {
-    double rate = 0, runs = 0, added = 0;
+    double rate = 0;
+    double runs = 0;
+    double total_excess = 0;  // that the jackknife has added to its runs
   };
   std::map<std::uint64_t, Pool> pools;
-  for (const auto& [setting, own] : by_setting(runs))
-    pools[setting] = {pooled_value(kind, own), static_cast<double>(own.size())};
+  for (const auto& [setting, runs_of_setting] : by_setting(runs))
+    pools[setting] = {.rate = pooled_value(kind, runs_of_setting), .runs = static_cast<double>(runs_of_setting.size())};
+
+  // Replace each value by that rate plus the run's weighted deviation, which the jackknife enlarges.
   const std::vector<double> weights = weights_of(kind, runs);
   for (std::size_t i = 0; i < runs.size(); ++i) {
     Pool& pool = pools[runs[i].setting];
     const double deviation = weights[i] * (values[i] - pool.rate);
-    const double added = pool.rate > 0 ? deviation * jackknife_excess(weights[i], values[i] / pool.rate, pool.runs) : 0;
-    values[i] = pool.rate + deviation + added;
-    pool.added += added;
+    double excess = 0;
+    if (pool.rate > 0) excess = deviation * jackknife_excess(weights[i], values[i] / pool.rate, pool.runs);
+    values[i] = pool.rate + deviation + excess;
+    pool.total_excess += excess;
   }
-  for (std::size_t i = 0; i < runs.size(); ++i)  // Their mean must stay the estimate.
-    values[i] -= pools[runs[i].setting].added / pools[runs[i].setting].runs;
+
+  // Subtract the mean excess, because the mean of the values must stay the estimate.
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    const Pool& pool = pools[runs[i].setting];
+    values[i] -= pool.total_excess / pool.runs;
+  }
   return values;
 }
 
 FigureEstimate estimate_figure(const Estimator& estimator, std::span<const Observation> runs) {
-  FigureEstimate found;
-  if (runs.empty()) return found;
+  FigureEstimate estimate;
+  if (runs.empty()) return estimate;
+
+  // Group the values by seed, and the facts by setting.
   const std::vector<double> values = linearised(estimator.kind, runs);
-  std::map<std::uint64_t, std::vector<double>> of_seeds;
-  std::map<std::uint64_t, std::vector<RunFacts>> of_settings;
-  double at_risk = 0;
+  std::map<std::uint64_t, std::vector<double>> values_by_seed;
+  std::map<std::uint64_t, std::vector<RunFacts>> facts_by_setting;
+  double assignments_at_risk = 0;
   for (std::size_t i = 0; i < runs.size(); ++i) {
-    of_seeds[runs[i].seed].push_back(values[i]);
-    at_risk += runs[i].run.assignments_at_risk;
-    found.has_random_draws = found.has_random_draws || runs[i].run.has_random_draws;
-    found.has_chance_faults = found.has_chance_faults || runs[i].run.unobserved_faults;
-    of_settings[runs[i].setting].push_back(runs[i].run);
+    const RunFacts& facts = runs[i].run;
+    values_by_seed[runs[i].seed].push_back(values[i]);
+    facts_by_setting[runs[i].setting].push_back(facts);
+    assignments_at_risk += facts.assignments_at_risk;
+    if (facts.has_random_draws) estimate.has_random_draws = true;
+    if (facts.unobserved_faults.has_value()) estimate.has_chance_faults = true;
   }
-  std::vector<double> sample;  // Only the seeds are a sample, and the settings are not.
-  for (const auto& [seed, own] : of_seeds) found.by_seed[seed] = sample.emplace_back(statistics::mean(own));
-  found.value = statistics::mean(sample);
-  found.interval = interval_of_sample(estimator, sample, at_risk);
-  for (const auto& [setting, own] : of_settings)  // One seed is left to rests_on_one_seed().
-    if (own.size() > 1 && may_hide_rare_fault(own)) found.may_hide_rare_fault = true;
-  return found;
+
+  // Average over the settings first, because only the seeds are a random sample.
+  std::vector<double> sample;
+  for (const auto& [seed, values_of_seed] : values_by_seed) {
+    const double mean_of_seed = statistics::mean(values_of_seed);
+    sample.push_back(mean_of_seed);
+    estimate.by_seed[seed] = mean_of_seed;
+  }
+  estimate.value = statistics::mean(sample);
+  estimate.interval = interval_of_sample(estimator, sample, assignments_at_risk);
+
+  // Look for a rare fault in each setting with several runs. A single run is left to rests_on_one_seed().
+  for (const auto& [setting, facts] : facts_by_setting)
+    if (facts.size() > 1 && may_hide_rare_fault(facts)) estimate.may_hide_rare_fault = true;
+  return estimate;
 }
 
-// Runs that depend little on their seed would prove differences of a single test row without the least difference.
-// Ratios show a difference of positive values also if some are huge, which makes the interval of differences useless.
 bool is_clearly_more(const FigureEstimate& more, const FigureEstimate& less) {
-  const double least = kLeastDifference * std::abs(more.value);
-  if (more.by_seed.empty() || less.by_seed.empty() || more.value - less.value <= least) return false;
-  std::vector<double> differences, logarithms;
-  for (const auto& [seed, value] : more.by_seed) {
-    const auto other = less.by_seed.find(seed);
-    if (other == less.by_seed.end()) continue;
-    differences.push_back(value - other->second);
-    if (value > 0 && other->second > 0) logarithms.push_back(std::log(value) - std::log(other->second));
-  }
+  if (more.by_seed.empty() || less.by_seed.empty()) return false;
+  // Demand a minimum difference. Without it, runs that depend little on their seed would prove differences of a single
+  // test row.
+  const double min_difference = kLeastDifference * std::abs(more.value);
+  if (more.value - less.value <= min_difference) return false;
   if (is_above_in_all_runs(more, less)) return true;
-  if (differences.empty() || statistics::mean(differences) <= least) return false;
-  if (differences.size() == 1)
-    return (!more.has_random_draws && !less.has_random_draws) || is_far_outside(more, less) ||
-           is_far_outside(less, more);
-  return is_clearly_positive(differences) ||
-         (logarithms.size() == differences.size() && is_clearly_positive(logarithms));
+
+  // Pair the runs that have the same seed.
+  std::vector<double> differences;
+  std::vector<double> log_ratios;
+  for (const auto& [seed, value] : more.by_seed) {
+    const auto partner = less.by_seed.find(seed);
+    if (partner == less.by_seed.end()) continue;
+    const double other_value = partner->second;
+    differences.push_back(value - other_value);
+    if (value > 0 && other_value > 0) log_ratios.push_back(std::log(value) - std::log(other_value));
+  }
+  if (differences.empty() || statistics::mean(differences) <= min_difference) return false;
+
+  if (differences.size() == 1) {
+    const bool is_deterministic = !more.has_random_draws && !less.has_random_draws;
+    return is_deterministic || is_far_outside(more, less) || is_far_outside(less, more);
+  }
+  if (is_clearly_positive(differences)) return true;
+  // Test the ratios of positive values too. A few huge values make the interval of the differences useless.
+  const bool are_all_positive = log_ratios.size() == differences.size();
+  return are_all_positive && is_clearly_positive(log_ratios);
 }
 
 }  // namespace stakemine::study

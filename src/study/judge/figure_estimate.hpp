@@ -57,12 +57,13 @@ struct FigureEstimate {
   double value = 0;
   std::optional<statistics::Interval> interval{};  ///< 95 %; absent for one seed
   std::map<std::uint64_t, double> by_seed{};       ///< linearised, and averaged over the settings
-  bool has_random_draws = false, has_chance_faults = false;
+  bool has_random_draws = false;
+  bool has_chance_faults = false;
   bool may_hide_rare_fault = false;  ///< no comparison with such an estimate is confirmed
 
   [[nodiscard]] bool rests_on_one_seed() const { return has_random_draws && by_seed.size() == 1; }
 };
-/// \param runs have finite values.
+/// Estimates a figure and its interval from several runs. \param runs have finite values.
 [[nodiscard]] FigureEstimate estimate_figure(const Estimator& estimator, std::span<const Observation> runs);
 
 /// Two estimates that differ by at most this share are equal.

@@ -12,25 +12,91 @@
 namespace stakemine::study {
 namespace {
 
-// Absent if a run has not worked or lacks the figure. Without an objective, all designs are equally good.
+// Returns the mean of the objective. It is absent if a run has not worked or lacks the figure. Without an objective,
+// all designs are equally good.
 std::optional<double> objective_of(const Goal& goal, const Design& design) {
-  const auto counts = [&](const RunView& run) { return goal.ignores_outcomes ? run.failure.empty() : has_worked(run); };
-  if (!std::ranges::all_of(design.runs, counts)) return std::nullopt;
-  return goal.objective.path.empty() ? 0 : design.mean(goal.objective.metric);
+  const auto is_usable = [&](const RunView& run) {
+    if (goal.ignores_outcomes) return run.failure.empty();
+    return has_worked(run);
+  };
+  if (!std::ranges::all_of(design.runs, is_usable)) return std::nullopt;
+  if (goal.objective.path.empty()) return 0.0;
+  return design.mean(goal.objective.metric);
 }
 
-// A condition on the useful work or on the missed ratings replaces the implied one.
+// Whether the user has written a condition on the useful work or on the missed ratings. It replaces the implied
+// condition on the ratings.
 bool has_own_rule_on_ratings(const Goal& goal) {
   return std::ranges::any_of(goal.requirements, [&](const Requirement& requirement) {
     const experiment::FigureTraits& traits = goal.layout.metrics().at(requirement.figure.metric).traits;
-    return traits.lost_work == experiment::LostWork::counted ||
-           requirement.figure.path == experiment::kMissedRatingsPath;
+    const bool limits_useful_work = traits.lost_work == experiment::LostWork::counted;
+    const bool limits_missed_ratings = requirement.figure.path == experiment::kMissedRatingsPath;
+    return limits_useful_work || limits_missed_ratings;
   });
 }
 
 std::string name_of_shortfall(const WorkMeasure& measure) {
   if (measure.basis == WorkMeasure::Basis::ratings) return "missing ratings";
   return measure.region.empty() ? "missing work" : "missing work in " + measure.region;
+}
+
+// Lists the objective if there is one, and then the figure of each requirement.
+std::vector<JudgedFigure> judged_figures_of_goal(const Goal& goal) {
+  using experiment::Better;
+  std::vector<JudgedFigure> figures;
+  const auto add = [&](const GoalFigure& figure, Better wanted) {
+    const experiment::FigureTraits& traits = goal.layout.metrics().at(figure.metric).traits;
+    figures.push_back({figure.path, figure.metric, wanted, traits});
+  };
+  if (!goal.objective.path.empty()) {
+    const Better wanted = goal.direction == PlanGoal::least ? Better::lower : Better::higher;
+    add(goal.objective, wanted);
+  }
+  for (const Requirement& requirement : goal.requirements) add(requirement.figure, wanted_by(requirement.condition));
+  return figures;
+}
+
+// Decides whether the designs differ in the size of their job. \param figures the objective first, if there is one.
+ProblemSize problem_size_of_designs(const Goal& goal, std::span<const JudgedFigure> figures,
+                                    const Variation& variation) {
+  const bool adds_only_spares = variation.has_counted_quorum && adds_only_miners(variation.paths);
+  if (adds_only_spares) return ProblemSize::fixed;
+  // Assume that a single number may size the job. Unless doing less improves the objective, the question is about that
+  // number itself.
+  const bool gains_from_doing_less = !goal.objective.path.empty() && figures.front().traits.is_flattered();
+  if (variation.is_one_number && !gains_from_doing_less) return ProblemSize::varies;
+  return problem_size_of(variation.paths);
+}
+
+// Returns the implied requirement that all runs reach their "stop_when".
+Requirement implied_stop_requirement(const RecordLayout& layout) {
+  return {.figure = {kStopFigure, kStopFigure, layout.place_of(kStopFigure)},
+          .text = std::string{kStopFigure} + " >= 1",
+          .condition = {kStopFigure, config::Condition::Comparison::at_least, 1},
+          .is_implied = true};
+}
+
+// Returns the implied requirement that a design does nearly as much of this work as the others. The missing work is
+// written like a lost share.
+Requirement implied_work_requirement(const RecordLayout& layout, const WorkMeasure& measure) {
+  const std::string name = name_of_shortfall(measure);
+  return {.figure = {name, "lost_share", layout.place_of("lost_share")},
+          .text = fmt::format("{} <= {:g} %", name, 100 * kToleratedShortfall),
+          .condition = {"lost_share", config::Condition::Comparison::at_most, kToleratedShortfall},
+          .is_implied = true,
+          .work = measure,
+          .most_work = std::make_shared<double>(0)};
+}
+
+// Rounds a limit to twelve significant digits. It leaves a limit as it is that is too large or too small for that.
+double limit_with_twelve_digits(double limit) {
+  constexpr double kTwelveDigits = 1e12;
+  if (limit == 0) return limit;
+  const double next_power_of_ten = std::pow(10, std::ceil(std::log10(std::abs(limit))));
+  const double scale = kTwelveDigits / next_power_of_ten;
+  const bool can_be_rounded = scale >= 1 && std::isfinite(scale);
+  if (!can_be_rounded) return limit;
+  return std::round(limit * scale) / scale;
 }
 
 }  // namespace
@@ -44,11 +110,14 @@ bool Requirement::holds(double value) const {
 }
 
 double Requirement::distance(double value) const {
-  const double limit = condition.limit, gap = std::abs(value - limit);
+  const double limit = condition.limit;
+  const double gap = std::abs(value - limit);
   if (gap == 0) return 0;
-  // All values differ from a limit of 0 by 100 %, so their size must tell which is closer.
   const bool has_same_sign = (value > 0 && limit > 0) || (value < 0 && limit < 0);
-  return has_same_sign ? gap / std::max(std::abs(value), std::abs(limit)) : 2 - 1 / (1 + gap);
+  if (has_same_sign) return gap / std::max(std::abs(value), std::abs(limit));
+  // Map the gap itself to a distance between 1 and 2. All values differ from a limit of 0 by 100 %, so their size must
+  // tell which is closer.
+  return 2 - 1 / (1 + gap);
 }
 
 Goal Goal::with_limit(std::size_t requirement, double limit) const {
@@ -59,56 +128,40 @@ Goal Goal::with_limit(std::size_t requirement, double limit) const {
 }
 
 Goal Goal::loosened(std::size_t requirement, double share) const {
-  const Requirement& own = requirements[requirement];
-  const double limit = own.condition.limit + (own.is_upper_limit() ? share : -share) * std::abs(own.condition.limit);
-  // A product such as 0.1 · 0.9 must equal the number that a user would write.
-  constexpr double kDigits = 1e12;
-  const double unit = limit == 0 ? 1 : kDigits / std::pow(10, std::ceil(std::log10(std::abs(limit))));
-  return with_limit(requirement, unit >= 1 && std::isfinite(unit) ? std::round(limit * unit) / unit : limit);
+  const Requirement& original = requirements[requirement];
+  const double old_limit = original.condition.limit;
+  const double signed_share = original.is_upper_limit() ? share : -share;
+  const double new_limit = old_limit + signed_share * std::abs(old_limit);
+  // Round the limit, so that a product such as 0.1 · 0.9 equals the number that a user would write.
+  return with_limit(requirement, limit_with_twelve_digits(new_limit));
 }
 
 double Goal::gain(double value, double other) const {
   if (value == other) return 0;
-  return (direction == PlanGoal::least ? other - value : value - other) / std::abs(other == 0 ? value : other);
+  const double improvement = direction == PlanGoal::least ? other - value : value - other;
+  const double reference = other == 0 ? value : other;
+  return improvement / std::abs(reference);
 }
 
 void add_implied_requirements(Goal& goal, const Variation& variation) {
-  using Comparison = config::Condition::Comparison;
-  std::vector<JudgedFigure> figures;
-  const auto judge_by = [&](const GoalFigure& one, experiment::Better wanted) {
-    figures.push_back({one.path, one.metric, wanted, goal.layout.metrics().at(one.metric).traits});
-  };
-  if (!goal.objective.path.empty())
-    judge_by(goal.objective,
-             goal.direction == PlanGoal::least ? experiment::Better::lower : experiment::Better::higher);
-  // Unless doing less improves the objective, the question is about the number itself, which may size the job.
-  const bool may_size_job = variation.is_one_number && (figures.empty() || !figures.front().traits.is_flattered());
-  for (const Requirement& one : goal.requirements) judge_by(one.figure, wanted_by(one.condition));
+  // Examine the goal as the user has written it.
+  std::vector<JudgedFigure> figures = judged_figures_of_goal(goal);
+  const ProblemSize size = problem_size_of_designs(goal, figures, variation);
   const bool compares_ratings =
       variation.has_ratings && gains_from_missed_ratings(figures) && !has_own_rule_on_ratings(goal);
 
-  // A run that ends without reaching its aim may be shorter and cheaper than one that reaches it.
-  if (variation.has_stop && std::ranges::count(figures, kStopFigure, &JudgedFigure::path) == 0) {
-    goal.requirements.push_back({.figure = {kStopFigure, kStopFigure, goal.layout.place_of(kStopFigure)},
-                                 .text = std::string{kStopFigure} + " >= 1",
-                                 .condition = {kStopFigure, Comparison::at_least, 1},
-                                 .is_implied = true});
+  // Require that the runs reach their "stop_when". A run that ends without reaching it may be shorter and cheaper.
+  const bool mentions_stop = std::ranges::count(figures, kStopFigure, &JudgedFigure::path) > 0;
+  if (variation.has_stop && !mentions_stop) {
+    goal.requirements.push_back(implied_stop_requirement(goal.layout));
     figures.push_back({kStopFigure});
   }
-  ProblemSize size = may_size_job ? ProblemSize::varies : problem_size_of(variation.paths);
-  if (variation.has_counted_quorum && adds_only_miners(variation.paths)) size = ProblemSize::fixed;
+
+  // Require enough useful work, by each measure that applies.
   std::vector<WorkMeasure> measures = implied_measures(figures, size);
   if (compares_ratings) measures.push_back(kMeasureOfRatings);
-  for (const WorkMeasure& measure : measures) {
-    // The missing work is written like a lost share.
-    const std::string name = name_of_shortfall(measure);
-    goal.requirements.push_back({.figure = {name, "lost_share", goal.layout.place_of("lost_share")},
-                                 .text = fmt::format("{} <= {:g} %", name, 100 * kToleratedShortfall),
-                                 .condition = {"lost_share", Comparison::at_most, kToleratedShortfall},
-                                 .is_implied = true,
-                                 .work = measure,
-                                 .most_work = std::make_shared<double>(0)});
-  }
+  for (const WorkMeasure& measure : measures)
+    goal.requirements.push_back(implied_work_requirement(goal.layout, measure));
 }
 
 bool has_worked(experiment::Outcome outcome) {
@@ -122,21 +175,25 @@ bool has_worked(const RunView& run) {
 
 std::vector<Observation> Design::observations(std::size_t metric) const {
   std::vector<Observation> found;
-  for (const RunView& run : runs)
-    if (metric < run.values.size() && run.values[metric])
-      found.push_back({run.values[metric].value_or(0), run.seed, run.facts});
+  for (const RunView& run : runs) {
+    const bool has_value = metric < run.values.size() && run.values[metric].has_value();
+    if (has_value) found.push_back({.value = *run.values[metric], .seed = run.seed, .run = run.facts});
+  }
   return found;
 }
 
 std::optional<double> Design::pooled(std::size_t metric) const {
   const std::vector<Observation> found = observations(metric);
-  const double value = runs.empty() || found.size() < runs.size() ? NAN : pooled_value(kind(metric), found);
-  return std::isnan(value) ? std::nullopt : std::optional{value};
+  if (runs.empty() || found.size() < runs.size()) return std::nullopt;
+  const double value = pooled_value(kind(metric), found);
+  if (std::isnan(value)) return std::nullopt;
+  return value;
 }
 
 std::optional<double> Design::mean(std::size_t metric) const {
   const std::optional<double> value = pooled(metric);
-  return value && std::isfinite(*value) ? value : std::nullopt;
+  if (!value || !std::isfinite(*value)) return std::nullopt;
+  return value;
 }
 
 FigureEstimate Design::estimate(std::size_t metric) const {
@@ -145,15 +202,26 @@ FigureEstimate Design::estimate(std::size_t metric) const {
 
 double Design::mean_work(const WorkMeasure& measure) const {
   double sum = 0;
-  for (const RunView& run : runs) sum += run.work ? measure.of(*run.work) : 1 - run.judgement.lost_share.value_or(0);
+  for (const RunView& run : runs) {
+    if (run.work) {
+      sum += measure.of(*run.work);
+    } else {
+      // Use the share that was not lost, because older journals lack the work.
+      sum += 1 - run.judgement.lost_share.value_or(0);
+    }
+  }
   return sum / static_cast<double>(runs.size());
 }
 
 void find_most_work(Goal& goal, std::span<const Design> designs) {
-  for (const Requirement& requirement : goal.requirements)
-    for (const Design& design : designs)
-      if (requirement.work && design.has_all_seeds && objective_of(goal, design))
-        *requirement.most_work = std::max(*requirement.most_work, design.mean_work(*requirement.work));
+  for (const Requirement& requirement : goal.requirements) {
+    if (!requirement.work) continue;
+    double& most_work = *requirement.most_work;
+    for (const Design& design : designs) {
+      const bool has_result = design.has_all_seeds && objective_of(goal, design).has_value();
+      if (has_result) most_work = std::max(most_work, design.mean_work(*requirement.work));
+    }
+  }
 }
 
 std::optional<double> figure_in(const Design& design, const Requirement& requirement) {
@@ -174,28 +242,42 @@ std::optional<Criteria> criteria_of(const Goal& goal, const Design& design) {
 }
 
 Misses misses_of(const Goal& goal, const Design& design) {
+  constexpr std::uint64_t kBitOfFailure = 1;  // The implied conditions share it.
+  constexpr std::uint64_t kBitOfFirstCondition = 2;
+  constexpr double kDistanceWithoutFigure = 2;  // the upper bound of Requirement::distance()
   Misses misses{.has_failed = !objective_of(goal, design)};
-  if (misses.has_failed) misses.bits = 1;
+  if (misses.has_failed) misses.bits = kBitOfFailure;
   for (std::size_t i = 0; i < goal.requirements.size(); ++i) {
-    const Requirement& one = goal.requirements[i];
-    const std::optional<double> figure = figure_in(design, one);
-    if (figure && one.holds(*figure)) continue;
-    misses.bits |= one.is_implied ? 1 : std::uint64_t{2} << i;
-    if (!one.is_implied) misses.distance += figure ? one.distance(*figure) : 2;
+    const Requirement& requirement = goal.requirements[i];
+    const std::optional<double> figure = figure_in(design, requirement);
+    if (figure && requirement.holds(*figure)) continue;
+    if (requirement.is_implied) {
+      misses.bits |= kBitOfFailure;
+      continue;
+    }
+    misses.bits |= kBitOfFirstCondition << i;
+    misses.distance += figure ? requirement.distance(*figure) : kDistanceWithoutFigure;
   }
   return misses;
 }
 
 Sample sample_of(const Goal& goal, const Design& design) {
-  Sample sample{std::vector(goal.requirements.size() + 1, kConstraintWithoutResult)};
+  Sample sample{.constraints = std::vector(goal.requirements.size() + 1, kConstraintWithoutResult)};
   for (const RunView& run : design.runs) sample.runs.push_back(run.facts);
   const std::optional<Criteria> criteria = criteria_of(goal, design);
-  sample.constraints.back().holds = criteria.has_value();
-  for (std::size_t i = 0; criteria && i < goal.requirements.size(); ++i) {
-    const Requirement& one = goal.requirements[i];
-    const double mean = (*criteria)[i + 1];
-    sample.constraints[i] = one.is_implied ? Constraint{one.holds(mean), one.is_upper_limit() ? -mean : mean}
-                                           : Constraint::of(one.condition, design.observations(one.figure.metric));
+  if (!criteria) return sample;
+
+  sample.constraints.back().holds = true;  // The design has a result.
+  for (std::size_t i = 0; i < goal.requirements.size(); ++i) {
+    const Requirement& requirement = goal.requirements[i];
+    if (requirement.is_implied) {
+      // Judge an implied requirement only by its mean.
+      const double mean = (*criteria)[i + 1];
+      const double slack = requirement.is_upper_limit() ? -mean : mean;
+      sample.constraints[i] = Constraint{.holds = requirement.holds(mean), .slack = slack};
+    } else {
+      sample.constraints[i] = Constraint::of(requirement.condition, design.observations(requirement.figure.metric));
+    }
   }
   return sample;
 }
@@ -203,25 +285,29 @@ Sample sample_of(const Goal& goal, const Design& design) {
 std::vector<WatchedFigure> watched_figures(const Goal& goal) {
   std::vector<WatchedFigure> figures;
   if (!goal.objective.path.empty()) figures.push_back({goal.objective.path});
-  for (const Requirement& one : goal.requirements)
-    if (!one.is_implied) figures.push_back({one.figure.path, one.condition});
+  for (const Requirement& requirement : goal.requirements)
+    if (!requirement.is_implied) figures.push_back({requirement.figure.path, requirement.condition});
   return figures;
 }
 
 std::vector<std::size_t> missed_requirements(const Goal& goal, const Criteria& criteria) {
   std::vector<std::size_t> missed;
-  for (std::size_t i = 0; i < goal.requirements.size(); ++i)
-    if (!goal.requirements[i].holds(criteria[i + 1])) missed.push_back(i);
+  for (std::size_t i = 0; i < goal.requirements.size(); ++i) {
+    const double figure = criteria[i + 1];
+    if (!goal.requirements[i].holds(figure)) missed.push_back(i);
+  }
   return missed;
 }
 
 Standing standing_of(const Goal& goal, const std::optional<Criteria>& criteria) {
   if (!criteria) return {};
+  const double objective = criteria->front();
   Standing standing{.tier = Standing::Tier::meets,
-                    .objective = goal.direction == PlanGoal::least ? criteria->front() : -criteria->front()};
+                    .objective = goal.direction == PlanGoal::least ? objective : -objective};
   for (const std::size_t missed : missed_requirements(goal, *criteria)) {
+    const double figure = (*criteria)[missed + 1];
     standing.tier = Standing::Tier::misses;
-    standing.distance += goal.requirements[missed].distance((*criteria)[missed + 1]);
+    standing.distance += goal.requirements[missed].distance(figure);
   }
   return standing;
 }
@@ -232,12 +318,13 @@ Standing standing_of(const Goal& goal, const Design& design) {
 
 std::optional<std::size_t> best_design(const Goal& goal, std::span<const Design> designs) {
   std::optional<std::size_t> best;
-  Standing of_best;
+  Standing best_standing;
   for (std::size_t i = 0; i < designs.size(); ++i) {
     if (!designs[i].has_all_seeds) continue;
-    if (const Standing standing = standing_of(goal, designs[i]); standing < of_best) {
+    const Standing standing = standing_of(goal, designs[i]);
+    if (standing < best_standing) {
       best = i;
-      of_best = standing;
+      best_standing = standing;
     }
   }
   return best;

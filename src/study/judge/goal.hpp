@@ -25,7 +25,7 @@ namespace stakemine::study {
 struct GoalFigure {
   std::string name{};      ///< as in the file
   std::string path{};      ///< in summary.json, without a slash at its beginning
-  std::size_t metric = 0;  ///< its place among the sweep's metrics
+  std::size_t metric = 0;  ///< its index among the sweep's metrics
 };
 
 struct Requirement {
@@ -67,7 +67,8 @@ struct Variation {
   bool has_ratings = false;         ///< whether validators rate the miners
 };
 
-/// Appends what goes without saying: a design reaches its "stop_when", and does nearly as much work as the others.
+/// Appends the requirements that a user need not write: a design reaches its "stop_when", and does nearly as much work
+/// as the others.
 void add_implied_requirements(Goal& goal, const Variation& variation);
 
 /// The answer says what a limit costs that is this much looser or tighter.
@@ -93,8 +94,9 @@ struct Design {
   [[nodiscard]] FigureEstimate estimate(std::size_t metric) const;
   /// The values of the runs that have one.
   [[nodiscard]] std::vector<Observation> observations(std::size_t metric) const;
-  /// Requires a run.
+  /// Says how the seeds of a metric combine. Requires a run.
   [[nodiscard]] FigureKind kind(std::size_t metric) const { return runs.front().metrics->at(metric).traits.kind; }
+  /// The mean of the work that its runs have done, by this measure.
   [[nodiscard]] double mean_work(const WorkMeasure& measure) const;
 };
 

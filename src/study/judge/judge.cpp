@@ -12,22 +12,26 @@
 namespace stakemine::study {
 namespace {
 
-// Slower hardware may miss a condition whatever the time limits are. If much longer limits do not improve a constraint,
-// it says nothing about their margin, and is judged on the config's hardware.
+// Replaces each doubtful constraint of `slower` by that on the config's hardware, if much longer time limits do not
+// improve it. Slower hardware then misses the condition whatever the limits are, which says nothing about their margin.
 void excuse_slower_hardware(Sample& slower, const Sample& with_long_limits, const Sample& described) {
   for (std::size_t i = 0; i < with_long_limits.constraints.size(); ++i) {
     Constraint& constraint = slower.constraints[i];
-    const double slack = with_long_limits.constraints[i].slack;
-    if (constraint.ruling() != Ruling::confirmed && std::isfinite(slack) && slack <= constraint.slack)
-      constraint = described.constraints[i];
+    if (constraint.ruling() == Ruling::confirmed) continue;
+    const double long_limits_slack = with_long_limits.constraints[i].slack;
+    const bool is_no_better = std::isfinite(long_limits_slack) && long_limits_slack <= constraint.slack;
+    if (is_no_better) constraint = described.constraints[i];
   }
 }
 
+// Whether all runs have the same margins and take the same time.
 bool all_seeds_agree(const Sample& sample) {
-  return std::ranges::none_of(sample.constraints, &Constraint::varies) &&
-         std::ranges::adjacent_find(sample.runs, std::not_equal_to{}, &RunFacts::time_s) == sample.runs.end();
+  if (std::ranges::any_of(sample.constraints, &Constraint::varies)) return false;
+  const auto change_of_time = std::ranges::adjacent_find(sample.runs, std::not_equal_to{}, &RunFacts::time_s);
+  return change_of_time == sample.runs.end();
 }
 
+// Whether the config has random faults, and each has struck a run or is rare enough to be negligible.
 bool has_observed_all_faults(std::span<const RunFacts> runs) {
   const auto has_chance_faults = [](const RunFacts& run) { return run.unobserved_faults.has_value(); };
   return std::ranges::any_of(runs, has_chance_faults) && !may_hide_rare_fault(runs);
@@ -43,18 +47,21 @@ Ruling ruling_on(const Sample& sample) {
 
 Ruling ruling_on(std::span<const double> margins) {
   const auto is_finite = [](double margin) { return std::isfinite(margin); };
-  if (margins.empty() || !std::ranges::all_of(margins, is_finite) || statistics::mean(margins) < 0)
-    return Ruling::refuted;
+  const bool has_all_results = !margins.empty() && std::ranges::all_of(margins, is_finite);
+  if (!has_all_results || statistics::mean(margins) < 0) return Ruling::refuted;
   const auto interval = statistics::student_interval(margins);
-  return interval && interval->low < 0 ? Ruling::by_chance : Ruling::confirmed;
+  const bool may_be_violated = interval && interval->low < 0;
+  return may_be_violated ? Ruling::by_chance : Ruling::confirmed;
 }
 
 Constraint Constraint::of(const config::Condition& condition, std::span<const Observation> runs) {
+  const double sign = config::is_upper_limit(condition) ? -1 : 1;
+  const auto margin_of_value = [&](double value) { return sign * (value - condition.limit); };
   const FigureKind kind = traits_of(condition.figure).kind;
-  const double side = config::is_upper_limit(condition) ? -1 : 1, mean = pooled_value(kind, runs);
-  Constraint constraint{condition.holds(mean), side * (mean - condition.limit)};
-  if (std::isfinite(mean))
-    for (const double value : linearised(kind, runs)) constraint.margins.push_back(side * (value - condition.limit));
+  const double mean = pooled_value(kind, runs);
+  Constraint constraint{.holds = condition.holds(mean), .slack = margin_of_value(mean)};
+  if (!std::isfinite(mean)) return constraint;
+  for (const double value : linearised(kind, runs)) constraint.margins.push_back(margin_of_value(value));
   return constraint;
 }
 
@@ -68,15 +75,22 @@ bool Constraint::varies() const {
 }
 
 bool Constraint::may_hold() const {
-  // If no seed has any slack, as with a limit of no loss at all, further seeds cannot make up for a miss.
-  return holds || (varies() && std::ranges::max(margins) > 0 && statistics::student_interval(margins)->high > 0);
+  if (holds) return true;
+  if (!varies()) return false;
+  // Demand a seed with some slack. Without one, as with a limit of no loss at all, further seeds cannot make up for a
+  // miss.
+  const bool has_seed_with_slack = std::ranges::max(margins) > 0;
+  return has_seed_with_slack && statistics::student_interval(margins)->high > 0;
 }
 
 JudgeRules JudgeRules::of(const experiment::ExperimentConfig& config, std::span<const config::Override> changes,
                           double shards) {
   constexpr double kMostSeeds = 320;
-  const double assignments = std::max(static_cast<double>(config.miner_count()) * static_cast<double>(config.rounds),
-                                      config.protocol.dispatch ? shards : 0);
+  // Divide the budget by the cost of a run. A run costs one assignment for each miner and round, or with dynamic
+  // scheduling one for each shard if that is more.
+  const double miner_rounds = static_cast<double>(config.miner_count()) * static_cast<double>(config.rounds);
+  const double dispatched_shards = config.protocol.dispatch ? shards : 0;
+  const double assignments = std::max(miner_rounds, dispatched_shards);
   const double seeds = std::clamp(kMostAssignments / assignments, double{kMostNewSeeds}, kMostSeeds);
   return {.is_stochastic = has_random_draws(config),
           .has_rare_faults = experiment::has_chance_faults(config),
@@ -86,12 +100,17 @@ JudgeRules JudgeRules::of(const experiment::ExperimentConfig& config, std::span<
 }
 
 std::uint64_t fewest_new_seeds(const JudgeRules& rules, SeedEvidence evidence) {
-  const auto within_budget = [&](std::uint64_t seeds) { return std::min(seeds, rules.most_seeds); };
+  constexpr std::uint64_t kSeedsWithRareFaults = 40;
+  constexpr std::uint64_t kSeedsWithTimeLimit = 20;
+  constexpr std::uint64_t kSeedsWithVariation = 10;
+  constexpr std::uint64_t kSeedsAtBoundary = 3;
+  const auto capped = [&](std::uint64_t seeds) { return std::min(seeds, rules.most_seeds); };
   if (evidence.has_unobserved_fault) return std::max(kSeedsWithoutLoss, rules.most_seeds);
-  if (rules.is_at_boundary && rules.has_rare_faults) return within_budget(40);
-  if (rules.tests_margin) return within_budget(20);
-  if (rules.is_at_boundary && evidence.has_varied) return within_budget(10);
-  return within_budget(rules.is_at_boundary ? 3 : 1);
+  if (rules.is_at_boundary && rules.has_rare_faults) return capped(kSeedsWithRareFaults);
+  if (rules.tests_margin) return capped(kSeedsWithTimeLimit);
+  if (rules.is_at_boundary && evidence.has_varied) return capped(kSeedsWithVariation);
+  if (rules.is_at_boundary) return capped(kSeedsAtBoundary);
+  return capped(1);
 }
 
 void Judge::learn_spread(const Sample& sample) {
@@ -104,110 +123,159 @@ void Judge::learn_misses(const Sample& sample) {
   learn_spread(sample);
   for (std::size_t i = 0; i < spreads_.size(); ++i) {
     const std::vector<double>& margins = sample.constraints[i].margins;
-    const auto [least, most] = std::ranges::minmax_element(margins);
-    if (margins.empty() || *least >= 0 || *most < 0) continue;
-    spreads_[i].worst_miss = std::min(*least, spreads_[i].worst_miss.value_or(0));
-    const RunFacts& run = sample.runs[static_cast<std::size_t>(least - margins.begin())];
-    if (!rules_.is_at_boundary || run.unobserved_faults != 0U) continue;
+    if (margins.empty()) continue;
+    const auto [worst, best] = std::ranges::minmax_element(margins);
+    const bool do_all_runs_hold = *worst >= 0;
+    const bool do_all_runs_fail = *best < 0;
+    if (do_all_runs_hold || do_all_runs_fail) continue;
+    spreads_[i].worst_miss = std::min(*worst, spreads_[i].worst_miss.value_or(0));
+
+    // Attribute the miss to a fault if every random fault of the config has struck its run.
+    const RunFacts& worst_run = sample.runs[static_cast<std::size_t>(worst - margins.begin())];
+    const bool is_struck_by_all_faults = worst_run.unobserved_faults == 0U;
+    if (!rules_.is_at_boundary || !is_struck_by_all_faults) continue;
     has_miss_by_fault_ = true;
-    // A time limit sets the cost of a fault, so the cost under another limit no longer counts.
-    if (rules_.tests_margin) spreads_[i].worst_miss = *least;
+    // Forget the misses under other time limits, because a time limit sets the cost of a fault.
+    if (rules_.tests_margin) spreads_[i].worst_miss = *worst;
   }
 }
 
 void Judge::prefer_misses(const Sample& sample) {
-  const std::vector<Spread> known = std::exchange(spreads_, {});
+  std::vector<Spread> earlier;
+  earlier.swap(spreads_);
   learn_misses(sample);
-  for (std::size_t i = 0; i < known.size(); ++i)
-    if (!spreads_[i].worst_miss) spreads_[i] = known[i];
+  // Restore what was known about each constraint for which this sample has no miss.
+  for (std::size_t i = 0; i < earlier.size(); ++i)
+    if (!spreads_[i].worst_miss) spreads_[i] = earlier[i];
 }
 
-// The ruling `rare_fault` leads to no safer candidate, because the same fault would be just as rare there.
 bool Judge::decide(CandidateSource& source, SeedRange seeds) {
+  const std::uint64_t initial_count = seeds.count;
   rules_ = source.rules();
-  for (const std::uint64_t fewest = seeds.count;;) {
+  while (true) {
     const Ruling ruling = test(source, seeds);
     if (ruling == Ruling::untested) return false;
     source.record(ruling);
-    const bool has_more = rules_.is_stochastic && seeds.count < rules_.most_seeds;
-    if (has_more && (ruling == Ruling::by_chance || ruling == Ruling::rare_fault) &&
-        std::ranges::none_of(sample_.constraints,
-                             [this](const Constraint& constraint) { return is_hopeless(constraint); })) {
+
+    const bool allows_more_seeds = rules_.is_stochastic && seeds.count < rules_.most_seeds;
+    if (allows_more_seeds && may_gain_from_more_seeds(ruling)) {
       seeds.count = std::min(2 * seeds.count, rules_.most_seeds);
-    } else if (ruling < Ruling::rare_fault && source.fall_back()) {
-      rules_ = source.rules();
-      seeds = {seeds.end(), fewest};
-    } else if (ruling < Ruling::rare_fault && has_more && rules_.has_rare_faults && rules_.is_at_boundary) {
-      seeds.count = rules_.most_seeds;  // One fault among a few seeds must not refute the last candidate.
-    } else {
-      return true;
+      continue;
     }
+    // Keep a candidate with the ruling `rare_fault` too, because the fault would be just as rare with a safer one.
+    if (ruling >= Ruling::rare_fault) return true;
+
+    const bool has_safer_candidate = source.fall_back();
+    if (has_safer_candidate) {
+      rules_ = source.rules();
+      seeds = {.first = seeds.end(), .count = initial_count};
+      continue;
+    }
+    // Give the last candidate the whole budget if faults strike by chance, so that one fault among a few seeds does not
+    // refute it.
+    const bool gets_whole_budget = allows_more_seeds && rules_.has_rare_faults && rules_.is_at_boundary;
+    if (!gets_whole_budget) return true;
+    seeds.count = rules_.most_seeds;
   }
 }
 
 Ruling Judge::test(CandidateSource& source, SeedRange seeds) {
+  // Run the candidate on the config's hardware. A time limit is judged by its runs on slower hardware.
   const std::optional<Sample> described = source.measure(seeds, Hardware::as_described);
   const std::optional<Sample> tested = rules_.tests_margin ? source.measure(seeds, Hardware::slower) : described;
   if (!tested || !described) return Ruling::untested;
   sample_ = *tested;
+
+  // If the slower hardware leaves a doubt, find out whether the time limits are its cause.
   const bool is_refuted = ruling_on(*described) == Ruling::refuted;
-  if (rules_.tests_margin && !is_refuted && ruling_on(sample_) != Ruling::confirmed) {
+  const bool is_margin_in_doubt = rules_.tests_margin && !is_refuted && ruling_on(sample_) != Ruling::confirmed;
+  if (is_margin_in_doubt) {
     const std::optional<Sample> with_long_limits = source.measure(seeds, Hardware::slower_with_long_limits);
     if (!with_long_limits) return Ruling::untested;
     excuse_slower_hardware(sample_, *with_long_limits, *described);
   }
+
   learn_misses(sample_);
   if (is_refuted) return Ruling::refuted;
   if (ruling_on(sample_) == Ruling::refuted) return Ruling::no_margin;
-  return rules_.is_stochastic ? weigh() : Ruling::confirmed;
+  if (!rules_.is_stochastic) return Ruling::confirmed;
+  return ruling_on_evidence();
 }
 
-// Decides whether a sample whose means hold has enough seeds.
-Ruling Judge::weigh() const {
+Ruling Judge::ruling_on_evidence() const {
+  if (ruling_on(sample_) == Ruling::by_chance) return Ruling::by_chance;
   const std::size_t seeds = sample_.runs.size();
   SeedEvidence evidence{.has_varied = std::ranges::any_of(spreads_, &Spread::varies)};
-  if (ruling_on(sample_) == Ruling::by_chance || seeds < fewest_new_seeds(rules_, evidence) ||
-      seeds < std::min(sample_.fewest_seeds, rules_.most_seeds))
-    return Ruling::by_chance;
+  const std::uint64_t required_by_judge = fewest_new_seeds(rules_, evidence);
+  const std::uint64_t required_by_study = std::min(sample_.fewest_seeds, rules_.most_seeds);
+  if (seeds < required_by_judge || seeds < required_by_study) return Ruling::by_chance;
 
-  Ruling ruling = rules_.has_own_rule && all_seeds_agree(sample_) ? Ruling::same_draws : Ruling::confirmed;
-  for (std::size_t i = 0; rules_.is_at_boundary && i < spreads_.size(); ++i)
-    ruling = std::min(ruling, with_bad_run(sample_.constraints[i], spreads_[i]));
+  // Begin with the best ruling, and lower it for each remaining doubt.
+  Ruling ruling = Ruling::confirmed;
+  const bool may_ignore_seed = rules_.has_own_rule && all_seeds_agree(sample_);
+  if (may_ignore_seed) ruling = Ruling::same_draws;
+  if (rules_.is_at_boundary) {
+    for (std::size_t i = 0; i < spreads_.size(); ++i)
+      ruling = std::min(ruling, ruling_with_bad_run(sample_.constraints[i], spreads_[i]));
+  }
 
-  // The cost of a fault that has not struck the first seeds is unknown, so the whole budget goes into observing it.
-  const auto first = std::span{sample_.runs}.first(std::min<std::size_t>(seeds, kSeedsWithoutLoss - 1));
-  evidence.has_unobserved_fault = !has_miss_by_fault_ && may_hide_rare_fault(first);
-  return seeds < fewest_new_seeds(rules_, evidence) ? std::min(ruling, Ruling::rare_fault) : ruling;
+  // Demand the whole budget if a fault has not struck the first seeds, because the cost of that fault is unknown.
+  const std::size_t first_seeds = std::min<std::size_t>(seeds, kSeedsWithoutLoss - 1);
+  const std::span<const RunFacts> first_runs = std::span{sample_.runs}.first(first_seeds);
+  evidence.has_unobserved_fault = !has_miss_by_fault_ && may_hide_rare_fault(first_runs);
+  if (seeds < fewest_new_seeds(rules_, evidence)) ruling = std::min(ruling, Ruling::rare_fault);
+  return ruling;
 }
 
-// An interval reflects only the losses that its seeds have seen, so the constraint must also hold if the worst known
-// miss is added. For seeds without any loss, this is close to the rule of three (Hanley and Lippman-Hand 1983).
-Ruling Judge::with_bad_run(const Constraint& constraint, const Spread& spread) const {
-  // Late updates are the rare losses of a time limit, and the slower hardware has made them more frequent already.
+Ruling Judge::ruling_with_bad_run(const Constraint& constraint, const Spread& spread) const {
+  // Expect a bad run under random faults, or if the figure varies by seed. Variation does not count for a time limit:
+  // its rare losses are late updates, and the slower hardware has made them more frequent already.
   const bool may_have_bad_run = rules_.has_rare_faults || (spread.varies && !rules_.tests_margin);
   if (!may_have_bad_run || constraint.margins.empty()) return Ruling::confirmed;
-  std::vector<double> margins = constraint.margins;
-  if (spread.worst_miss && std::ranges::max(margins) > 0) {
+
+  // Add the worst known miss as one more run, because an interval reflects only the losses that its seeds have seen.
+  // For seeds without any loss, this is close to the rule of three (Hanley and Lippman-Hand 1983).
+  const bool can_add_miss = spread.worst_miss && std::ranges::max(constraint.margins) > 0;
+  if (can_add_miss) {
+    std::vector<double> margins = constraint.margins;
     margins.push_back(*spread.worst_miss);
     if (ruling_on(margins) == Ruling::confirmed) return Ruling::confirmed;
     return constraint.varies() ? Ruling::by_chance : Ruling::rare_fault;
   }
-  const std::uint64_t enough =
-      has_observed_all_faults(sample_.runs) ? std::min(kSeedsWithoutLoss, rules_.most_seeds) : kSeedsWithoutLoss;
-  return constraint.varies() || margins.size() >= enough ? Ruling::confirmed : Ruling::rare_fault;
+
+  // No miss is known, or no run has slack for one. Demand many seeds if all margins are equal, because such runs say
+  // nothing about rare losses.
+  if (constraint.varies()) return Ruling::confirmed;
+  std::uint64_t required_seeds = kSeedsWithoutLoss;
+  if (has_observed_all_faults(sample_.runs)) required_seeds = std::min(kSeedsWithoutLoss, rules_.most_seeds);
+  return constraint.margins.size() >= required_seeds ? Ruling::confirmed : Ruling::rare_fault;
 }
 
-// Whether further seeds would be wasted on an inconclusive constraint. Beyond kMostNewSeeds, a safer candidate is
-// cheaper to test, unless the doubt comes from a minority of bad runs and the whole budget would remove it.
+bool Judge::may_gain_from_more_seeds(Ruling ruling) const {
+  const bool is_inconclusive = ruling == Ruling::by_chance || ruling == Ruling::rare_fault;
+  const auto wastes_seeds = [this](const Constraint& constraint) { return is_hopeless(constraint); };
+  return is_inconclusive && std::ranges::none_of(sample_.constraints, wastes_seeds);
+}
+
+// Beyond kMostNewSeeds, a safer candidate is cheaper to test, unless the doubt comes from a minority of bad runs and
+// the whole budget would remove it.
 bool Judge::is_hopeless(const Constraint& constraint) const {
   const std::vector<double>& margins = constraint.margins;
   if (margins.size() < kMostNewSeeds || constraint.ruling() != Ruling::by_chance) return false;
-  const auto has_escaped = [](const RunFacts& run) { return run.unobserved_faults > 0U; };
-  const auto unharmed = std::max(std::ranges::count(margins, std::ranges::max(margins)),
-                                 std::ranges::count_if(sample_.runs, has_escaped));
+
+  // Count the good runs: those with the best margin, or those that a fault has spared if they are more.
+  const auto is_spared_by_fault = [](const RunFacts& run) { return run.unobserved_faults > 0U; };
+  const auto runs_with_best_margin = std::ranges::count(margins, std::ranges::max(margins));
+  const auto spared_runs = std::ranges::count_if(sample_.runs, is_spared_by_fault);
+  const auto good_runs = std::max(runs_with_best_margin, spared_runs);
+  const bool are_most_runs_good = 2 * good_runs > std::ssize(margins);
+  if (!are_most_runs_good) return true;
+
+  // Predict the error of the mean with the whole budget. It shrinks with the square root of the number of seeds.
   const double share_of_budget = static_cast<double>(margins.size()) / static_cast<double>(rules_.most_seeds);
   const double error = constraint.slack - statistics::student_interval(margins)->low;
-  return 2 * unharmed <= std::ssize(margins) || error * std::sqrt(share_of_budget) >= constraint.slack;
+  const double error_with_whole_budget = error * std::sqrt(share_of_budget);
+  return error_with_whole_budget >= constraint.slack;
 }
 
 }  // namespace stakemine::study

@@ -20,7 +20,8 @@ inline constexpr double kMostAssignments = 3.2e6;
 
 /// Consecutive repetitions. The study's first seed is repetition 0.
 struct SeedRange {
-  std::uint64_t first = 0, count = 1;
+  std::uint64_t first = 0;
+  std::uint64_t count = 1;
 
   [[nodiscard]] std::uint64_t end() const { return first + count; }
 };
@@ -36,7 +37,7 @@ struct Constraint {
   double slack = 0;               ///< the mean margin; without `margins`, any number that grows with the safety
   std::vector<double> margins{};  ///< as for ruling_on(); empty if only the mean counts
 
-  /// \param runs at least one.
+  /// Measures how well these runs meet a condition. \param runs at least one.
   [[nodiscard]] static Constraint of(const config::Condition& condition, std::span<const Observation> runs);
   [[nodiscard]] Ruling ruling() const;
   /// Whether the margin differs between the seeds.
@@ -102,8 +103,8 @@ class CandidateSource {
 template <class Tested>
 [[nodiscard]] const Tested* best_tested(const std::vector<Tested>& candidates) {
   const Tested* best = nullptr;
-  for (const Tested& one : candidates)
-    if (one.ruling >= Ruling::by_chance) best = &one;
+  for (const Tested& candidate : candidates)
+    if (candidate.ruling >= Ruling::by_chance) best = &candidate;
   return best;
 }
 
@@ -123,20 +124,27 @@ class Judge {
   [[nodiscard]] bool decide(CandidateSource& source, SeedRange seeds);
 
  private:
+  /// Holds what is known about the margins of one constraint.
   struct Spread {
     bool varies = false;
-    std::optional<double> worst_miss;
+    std::optional<double> worst_miss;  ///< a negative margin
   };
 
+  /// Runs the present candidate under these seeds, and rules on it. Returns `untested` if a run is missing.
   [[nodiscard]] Ruling test(CandidateSource& source, SeedRange seeds);
-  [[nodiscard]] Ruling weigh() const;
-  [[nodiscard]] Ruling with_bad_run(const Constraint& constraint, const Spread& spread) const;
+  /// Decides whether the latest sample, whose means hold, has enough seeds to confirm the candidate.
+  [[nodiscard]] Ruling ruling_on_evidence() const;
+  /// Decides whether a constraint leaves room for a rare bad run that its seeds have not shown.
+  [[nodiscard]] Ruling ruling_with_bad_run(const Constraint& constraint, const Spread& spread) const;
+  /// Whether this ruling on the latest sample is inconclusive, and further seeds may change it.
+  [[nodiscard]] bool may_gain_from_more_seeds(Ruling ruling) const;
+  /// Whether further seeds would be wasted on an inconclusive constraint.
   [[nodiscard]] bool is_hopeless(const Constraint& constraint) const;
 
   JudgeRules rules_;
-  Sample sample_;                // of the latest test
-  std::vector<Spread> spreads_;  // [constraints]
-  bool has_miss_by_fault_ = false;
+  Sample sample_;                   // of the latest test
+  std::vector<Spread> spreads_;     // [constraints]
+  bool has_miss_by_fault_ = false;  // whether a miss was a run that every random fault had struck
 };
 
 }  // namespace stakemine::study

@@ -8,40 +8,32 @@
 namespace stakemine::study {
 namespace {
 
+// Offers the values of one field to the judge: first the answer, and then ever safer ones.
 class ValueSource final : public CandidateSource {
  public:
   ValueSource(const StoredRules& rules, CheckTools tools, PlanResult& result)
       : rules_(rules), tools_(std::move(tools)), result_(&result) {}
 
+  // Does the work of check_answer().
   bool run(const PlanConfig& plan) && {
-    // A bad run shows the cost of a rare loss only if its value is about as safe as the answer.
-    const double edge = result_->fails.value_or(answer()).number;
-    for (const PlanAttempt& one : result_->attempts) {
-      const bool is_near = plan.goal == PlanGoal::least ? one.number >= edge : one.number <= edge;
-      judge_.learn_spread(sample(one));
-      if (is_near) judge_.learn_misses(sample(one));
-    }
-    if (std::ranges::any_of(sample(answer()).constraints, &Constraint::varies)) rules_.is_stochastic = true;
-    const SeedRange seeds = rules_.is_stochastic ? SeedRange{plan.seeds, plan.seeds} : SeedRange{};
-    const bool is_complete =
-        rules_.has_old_judge ? decide_as_old_judge(judge_, *this, seeds) : judge_.decide(*this, seeds) && repeat_best();
-    result_->ruling = tests_.front().ruling;
-    result_->is_confirmed = result_->ruling == Ruling::confirmed;
-    result_->slower = tests_.front().slower;
-    if (rules_.is_stochastic) result_->check = tests_.front().described;
-    const Test* const best = best_tested(tests_);
-    if (best == nullptr || result_->is_confirmed) return is_complete;
-    const bool is_other = best != tests_.data();
-    (is_other && best->ruling >= Ruling::same_draws ? result_->safer : result_->unconfirmed) = best->judged();
-    result_->lacks_seeds = best->ruling == Ruling::rare_fault;
-    result_->advised_ruling = best->ruling;
-    if (is_other) result_->advised = best->described.value_or(best->judged());
+    learn_from_search(plan.goal);
+    const bool varies_by_seed = std::ranges::any_of(sample(answer()).constraints, &Constraint::varies);
+    if (varies_by_seed) rules_.is_stochastic = true;
+    // Take as many new seeds as the search has used. If the seed does not matter, the first one suffices.
+    SeedRange seeds;
+    if (rules_.is_stochastic) seeds = {.first = plan.seeds, .count = plan.seeds};
+
+    const bool is_complete = ask_judge(seeds);
+    store_test_of_answer();
+    if (!result_->is_confirmed) store_advice();
     return is_complete;
   }
 
  private:
+  // Holds the latest runs of one value, and the ruling on them.
   struct Test {
-    std::optional<PlanAttempt> described, slower;
+    std::optional<PlanAttempt> described;  // on Hardware::as_described
+    std::optional<PlanAttempt> slower;     // on Hardware::slower
     Ruling ruling = Ruling::untested;
     SeedRange seeds{};
 
@@ -49,55 +41,118 @@ class ValueSource final : public CandidateSource {
   };
 
   [[nodiscard]] const PlanAttempt& answer() const { return *result_->meets; }
-  [[nodiscard]] Sample sample(const PlanAttempt& one) const {
-    return sample_of(*tools_.goal, design_of(*tools_.goal, one));
+  [[nodiscard]] Sample sample(const PlanAttempt& attempt) const {
+    return sample_of(*tools_.goal, design_of(*tools_.goal, attempt));
   }
   JudgeRules rules() override { return static_cast<const JudgeRules&>(rules_); }
   void record(Ruling ruling) override { tests_.back().ruling = ruling; }
 
-  std::optional<Sample> measure(SeedRange seeds, Hardware hardware) override {
-    const std::optional<PlanAttempt> made = tools_.measure(tools_.values.back(), seeds, hardware);
-    if (!made) return std::nullopt;
-    tests_.back().seeds = seeds;
-    if (hardware == Hardware::as_described) tests_.back().described = made;
-    if (hardware == Hardware::slower) tests_.back().slower = made;
-    return sample(*made);
+  // Shows the attempts of the search to the judge. It learns misses only from the answer's failing neighbour and from
+  // safer values, because a bad run shows the cost of a rare loss only if its value is about as safe as the answer.
+  void learn_from_search(PlanGoal direction) {
+    const double boundary = result_->fails.value_or(answer()).number;
+    for (const PlanAttempt& attempt : result_->attempts) {
+      const double value = attempt.number;
+      const bool is_safe_enough = direction == PlanGoal::least ? value >= boundary : value <= boundary;
+      judge_.learn_spread(sample(attempt));
+      if (is_safe_enough) judge_.learn_misses(sample(attempt));
+    }
   }
 
-  // A value that fails in longer runs is not replaced, because the user may mean a short job. Returns false if a run
-  // is missing.
-  bool repeat_best() {
+  // Tests values until one holds, and repeats the best one for longer. Returns false if a run is missing.
+  bool ask_judge(SeedRange seeds) {
+    if (rules_.has_old_judge) return decide_as_old_judge(judge_, *this, seeds);
+    const bool has_all_runs = judge_.decide(*this, seeds);
+    if (!has_all_runs) return false;
+    return check_best_in_longer_runs();
+  }
+
+  void store_test_of_answer() {
+    const Test& test = tests_.front();
+    result_->ruling = test.ruling;
+    result_->is_confirmed = test.ruling == Ruling::confirmed;
+    result_->slower = test.slower;
+    if (rules_.is_stochastic) result_->check = test.described;
+  }
+
+  // Stores the best value that was tested, for an answer that is not confirmed. It may be the answer itself.
+  void store_advice() {
+    const Test* const best = best_tested(tests_);
+    if (best == nullptr) return;
+    const bool is_other_value = best != &tests_.front();
+    const bool has_passed = best->ruling >= Ruling::same_draws;
+    if (is_other_value && has_passed) {
+      result_->safer = best->judged();
+    } else {
+      result_->unconfirmed = best->judged();
+    }
+    result_->lacks_seeds = best->ruling == Ruling::rare_fault;
+    result_->advised_ruling = best->ruling;
+    if (is_other_value) result_->advised = best->described.value_or(best->judged());
+  }
+
+  // Runs the present value, and keeps these runs in its test.
+  std::optional<Sample> measure(SeedRange seeds, Hardware hardware) override {
+    const std::optional<PlanAttempt> attempt = tools_.measure(tools_.values.back(), seeds, hardware);
+    if (!attempt) return std::nullopt;
+    Test& test = tests_.back();
+    test.seeds = seeds;
+    if (hardware == Hardware::as_described) test.described = attempt;
+    if (hardware == Hardware::slower) test.slower = attempt;
+    return sample(*attempt);
+  }
+
+  // Repeats the best value for longer, and lowers its ruling if it fails there. The value is not replaced, because the
+  // user may mean a short job. Returns false if a run is missing.
+  bool check_best_in_longer_runs() {
     const Test* const best = best_tested(tests_);
     if (best == nullptr) return true;
-    result_->long_run = tools_.repeat(best->judged().value, rules_.is_stochastic ? best->seeds : SeedRange{});
+    const SeedRange seeds = rules_.is_stochastic ? best->seeds : SeedRange{};
+    result_->long_run = tools_.repeat(best->judged().value, seeds);
     if (result_->long_run == nullptr) return true;
-    tests_[static_cast<std::size_t>(best - tests_.data())].ruling = result_->long_run->revised(best->ruling);
+    const auto index_of_best = static_cast<std::size_t>(best - tests_.data());
+    tests_[index_of_best].ruling = result_->long_run->revised(best->ruling);
     return !result_->long_run->lacks_runs;
   }
 
+  // Moves on to the next value. The present one is the last of `tools_.values`.
   bool fall_back() override {
-    if (tools_.values.size() == 1 && !step_back()) return false;
+    const bool is_last_value = tools_.values.size() == 1;
+    if (is_last_value) {
+      const bool has_new_value = step_back();
+      if (!has_new_value) return false;
+    }
     tools_.values.pop_back();
     tests_.emplace_back();
     return true;
   }
 
   // Adds a value between two rejected ones, because a step may have jumped over all safe values. For example, one
-  // deadline may wait too long, and the next one may lose the work.
+  // deadline may wait too long, and the next one may lose the work. Returns whether it has added one.
   bool step_back() {
     constexpr int kMostStepsBack = 3;
-    if (++steps_back_ > kMostStepsBack) return false;
+    ++steps_back_;
+    if (steps_back_ > kMostStepsBack) return false;
+
     std::vector<PlanAttempt> rejected;
     for (const Test& test : tests_) rejected.push_back(test.judged());
-    std::ranges::sort(rejected, {}, [this](const PlanAttempt& one) { return std::abs(one.number - answer().number); });
-    for (std::size_t i = rejected.size() - 1; i > 0; --i)
-      if (const std::vector<config::Value> middle = tools_.between(rejected[i - 1], rejected[i]); !middle.empty()) {
-        tools_.values.insert(tools_.values.begin(), middle.front());
-        // The cost of a miss depends on the value: a lost message delays a round by the whole deadline. So the judge
-        // takes its misses from the rejected neighbour of the new value.
-        judge_.prefer_misses(sample(rejected[i - 1]));
-        return true;
-      }
+    const auto distance_from_answer = [this](const PlanAttempt& attempt) {
+      return std::abs(attempt.number - answer().number);
+    };
+    std::ranges::sort(rejected, {}, distance_from_answer);
+
+    // Try the gaps between neighbours, from the furthest one towards the answer.
+    for (std::size_t i = rejected.size() - 1; i > 0; --i) {
+      const PlanAttempt& nearer = rejected[i - 1];
+      const PlanAttempt& further = rejected[i];
+      const std::vector<config::Value> middle = tools_.between(nearer, further);
+      if (middle.empty()) continue;
+      tools_.values.insert(tools_.values.begin(), middle.front());
+      // Let the judge take its misses from the rejected neighbour of the new value. The cost of a miss depends on the
+      // value: a lost message delays a round by the whole deadline.
+      judge_.prefer_misses(sample(nearer));
+      return true;
+    }
     return false;
   }
 
@@ -105,7 +160,7 @@ class ValueSource final : public CandidateSource {
   CheckTools tools_;
   PlanResult* result_;
   Judge judge_;
-  std::vector<Test> tests_{1};  // the answer's first
+  std::vector<Test> tests_{1};  // begins with the test of the answer, and ends with that of the present value
   int steps_back_ = 0;
 };
 

@@ -9,7 +9,7 @@ namespace stakemine::study {
 
 /// The functions by which the test reaches the search.
 struct CheckTools {
-  /// Absent if a run is missing.
+  /// Runs a value. Returns nothing if a run is missing.
   std::function<std::optional<PlanAttempt>(const config::Value&, SeedRange, Hardware)> measure;
   const Goal* goal = nullptr;
   /// The values to test, the answer last.

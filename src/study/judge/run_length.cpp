@@ -15,26 +15,37 @@
 namespace stakemine::study {
 namespace {
 
-constexpr const char *kRoundsFact = "/rounds", *kTimeFact = "/time_s", *kLongerRoundsFact = "/longer/rounds",
-                     *kHorizonFact = "/longer/horizon_s", *kStopsFact = "/longer/stops",
-                     *kAssignmentsFact = "/assignments", *kCappedFact = "/longer/capped";
+constexpr const char* kRoundsFact = "/rounds";
+constexpr const char* kTimeFact = "/time_s";
+constexpr const char* kAssignmentsFact = "/assignments";
+constexpr const char* kLongerRoundsFact = "/longer/rounds";
+constexpr const char* kHorizonFact = "/longer/horizon_s";
+constexpr const char* kStopsFact = "/longer/stops";
+constexpr const char* kCappedFact = "/longer/capped";
 
+// A longer run should have kTimesAsLong times the rounds of the short run. It is not made with less than
+// kMinTimesAsLong times these rounds.
 constexpr double kTimesAsLong = 8;
+constexpr double kMinTimesAsLong = 2;
 
-// Collects how long the outages of a config need.
+// Collects how long the outages of a config need to reach their steady state.
 struct OutageHorizon {
-  double settles_s = 0;
-  std::optional<double> trace_ends_s{};
-  bool happens_once = false;
+  double settles_s = 0;                  // the time after which all random outages have settled
+  std::optional<double> trace_ends_s{};  // the beginning of the last outage in any trace
+  bool happens_once = false;             // whether a fault happens only once, and so has no steady state
 
-  // The share of the nodes that are up approaches its limit with the time constant up · down / (up + down) if both
-  // times are exponential. Other distributions need whole cycles.
+  // Extends the horizon to cover one more process of outages.
   void add(const config::Choice<network::OutageProcess>& process) {
     constexpr double kTimeConstants = 20;
-    if (const auto* const plain = process.options_as<network::ExponentialOutages::Options>()) {
-      settles_s = std::max(settles_s, kTimeConstants * plain->up_s * plain->down_s / (plain->up_s + plain->down_s));
+    if (const auto* const exponential = process.options_as<network::ExponentialOutages::Options>()) {
+      // The share of the nodes that are up approaches its limit with the time constant up · down / (up + down).
+      const double up_s = exponential->up_s;
+      const double down_s = exponential->down_s;
+      settles_s = std::max(settles_s, kTimeConstants * up_s * down_s / (up_s + down_s));
     } else if (const auto* const weibull = process.options_as<network::WeibullOutages::Options>()) {
-      settles_s = std::max(settles_s, kTimeConstants * (weibull->up_s + weibull->down_s));
+      // Times that are not exponential need whole cycles to settle.
+      const double cycle_s = weibull->up_s + weibull->down_s;
+      settles_s = std::max(settles_s, kTimeConstants * cycle_s);
     } else if (const auto* const file = process.options_as<network::TraceOutages::Options>()) {
       const network::TraceOutages trace{*file};
       for (const network::Outage& outage : trace.outages())
@@ -46,20 +57,32 @@ struct OutageHorizon {
 };
 
 OutageHorizon horizon_of(const network::FaultsConfig& faults) {
-  OutageHorizon horizon{.happens_once = !faults.loss.windows.empty() || !faults.duplicates.windows.empty() ||
-                                        !faults.reordering.windows.empty()};
-  for (const auto& one : faults.churn) horizon.add(one.process);
-  for (const auto& one : faults.partitions) horizon.add(one.process);
-  for (const auto& one : faults.hub_outage) horizon.add(one.process);
+  const bool has_message_windows =
+      !faults.loss.windows.empty() || !faults.duplicates.windows.empty() || !faults.reordering.windows.empty();
+  OutageHorizon horizon{.happens_once = has_message_windows};
+  for (const auto& churn : faults.churn) horizon.add(churn.process);
+  for (const auto& partition : faults.partitions) horizon.add(partition.process);
+  for (const auto& outage : faults.hub_outage) horizon.add(outage.process);
   return horizon;
 }
 
-// A synchronous round also costs time for each miner that gets no work.
+// Counts the assignments of a run, as a measure of its cost. A synchronous round counts at least one for each miner,
+// because it also costs time for a miner that gets no work.
 double assignments_made(const experiment::ExperimentConfig& config, const experiment::RunResult& result) {
-  const auto& results = result.miners.results;
-  const double of_round = config.protocol.is_asynchronous() ? 1 : static_cast<double>(result.summary.miners);
-  return std::max(static_cast<double>(std::reduce(results.begin(), results.end())),
-                  of_round * static_cast<double>(result.summary.rounds));
+  const auto& results_by_miner = result.miners.results;
+  const auto results = static_cast<double>(std::reduce(results_by_miner.begin(), results_by_miner.end()));
+  const double min_per_round = config.protocol.is_asynchronous() ? 1 : static_cast<double>(result.summary.miners);
+  return std::max(results, min_per_round * static_cast<double>(result.summary.rounds));
+}
+
+// Returns the rounds that an asynchronous run needs if its start has decided its time, and otherwise 0. Such a round
+// has only a few updates, so the warm-up is measured in the turns of a miner.
+double rounds_for_asynchronous_warm_up(const experiment::ExperimentConfig& config, const experiment::RunResult& result,
+                                       const RunLength& run) {
+  const bool has_warm_up = config.protocol.is_asynchronous() && is_decided_by_start(result);
+  const double turns = has_warm_up ? kTurnsOnSharedLink : 0;
+  const double updates_per_round = std::max(1.0, result.totals["results"].sum.value() / run.rounds);
+  return turns * static_cast<double>(result.summary.miners) / updates_per_round;
 }
 
 }  // namespace
@@ -72,39 +95,56 @@ bool depends_on_rounds(const experiment::ExperimentConfig& config) {
 std::optional<LongerLength> longer_length(const experiment::ExperimentConfig& config, const RunLength& run,
                                           double most_assignments, double fewest_rounds) {
   constexpr double kMostTimesAsLong = 1000;
+  const bool uses_wall_clock = config.runtime.clock == experiment::Clock::wall;
   const bool has_ended_early = run.rounds < static_cast<double>(config.rounds);
-  if (config.runtime.clock == experiment::Clock::wall || config.stop_when || has_ended_early || has_users_code(config))
-    return std::nullopt;
+  if (uses_wall_clock || config.stop_when || has_ended_early || has_users_code(config)) return std::nullopt;
   const OutageHorizon outages = horizon_of(config.faults);
   // Nothing fails after the end of a trace, so a run must not go beyond it.
-  if (outages.happens_once || outages.trace_ends_s.value_or(INFINITY) < 2 * run.time_s) return std::nullopt;
+  const bool is_trace_too_short = outages.trace_ends_s.value_or(INFINITY) < kMinTimesAsLong * run.time_s;
+  if (outages.happens_once || is_trace_too_short) return std::nullopt;
 
-  // An assignment that really trains a model costs far more than the budget assumes.
-  const double most_times = config.task.is<tasks::LearningTask>() ? kTimesAsLong : kMostTimesAsLong;
-  const double most = std::floor(run.rounds * std::min(most_times, most_assignments / run.assignments));
-  const double wanted = std::max(kTimesAsLong * run.rounds, std::ceil(fewest_rounds));
+  // Find the rounds that the budget allows. Allow fewer if the task really trains a model, because its assignments cost
+  // far more than the budget assumes.
+  const double max_factor = config.task.is<tasks::LearningTask>() ? kTimesAsLong : kMostTimesAsLong;
+  const double allowed_factor = std::min(max_factor, most_assignments / run.assignments);
+  const double allowed_rounds = std::floor(run.rounds * allowed_factor);
+  const double wanted_rounds = std::max(kTimesAsLong * run.rounds, std::ceil(fewest_rounds));
+  const bool is_capped = allowed_rounds < wanted_rounds;
+
+  // Run until the horizon if the outages come from a trace, or if the wanted rounds would end before they settle.
   const double horizon_s = std::ceil(outages.trace_ends_s.value_or(outages.settles_s));
-  const bool stops = outages.trace_ends_s || horizon_s > wanted * run.time_s / run.rounds;
-  const double rounds = stops ? most : std::min(wanted, most);
-  return LongerLength{.rounds = rounds < 2 * run.rounds ? 0 : rounds,
-                      .horizon_s = stops || most < wanted ? horizon_s : 0,
-                      .stops_at_horizon = stops,
-                      .is_capped = most < wanted};
+  const double wanted_time_s = wanted_rounds * run.time_s / run.rounds;
+  const bool stops_at_horizon = outages.trace_ends_s.has_value() || horizon_s > wanted_time_s;
+
+  const double rounds = stops_at_horizon ? allowed_rounds : std::min(wanted_rounds, allowed_rounds);
+  const bool is_too_short = rounds < kMinTimesAsLong * run.rounds;
+  const bool may_miss_horizon = stops_at_horizon || is_capped;
+  return LongerLength{.rounds = is_too_short ? 0 : rounds,
+                      .horizon_s = may_miss_horizon ? horizon_s : 0,
+                      .stops_at_horizon = stops_at_horizon,
+                      .is_capped = is_capped};
 }
 
 LongerLength within_budget(LongerLength length, const RunLength& run, double most_assignments) {
-  const double most = run.assignments > 0 ? std::floor(run.rounds * most_assignments / run.assignments) : INFINITY;
-  if (most >= length.rounds) return length;
-  length.rounds = most < 2 * run.rounds ? 0 : most;
-  length.is_capped = length.is_capped || !length.stops_at_horizon || most < kTimesAsLong * run.rounds;
+  double allowed_rounds = INFINITY;
+  if (run.assignments > 0) allowed_rounds = std::floor(run.rounds * most_assignments / run.assignments);
+  if (allowed_rounds >= length.rounds) return length;
+
+  const bool is_too_short = allowed_rounds < kMinTimesAsLong * run.rounds;
+  length.rounds = is_too_short ? 0 : allowed_rounds;
+  // The rounds of a run that stops at its horizon are only an upper limit. Such a run counts as capped only if it gets
+  // less than the usual multiple of the short run's rounds.
+  const bool lacks_usual_rounds = allowed_rounds < kTimesAsLong * run.rounds;
+  if (!length.stops_at_horizon || lacks_usual_rounds) length.is_capped = true;
   return length;
 }
 
 experiment::ExperimentConfig with_length(const experiment::ExperimentConfig& config, const LongerLength& length) {
-  std::vector<config::Override> set{{{"rounds"}, static_cast<std::uint64_t>(length.rounds)}};
+  const auto rounds = static_cast<std::uint64_t>(length.rounds);
+  std::vector<config::Override> changes{{{"rounds"}, rounds}};
   if (length.stops_at_horizon)
-    set.push_back({{"stop_when"}, fmt::format("virtual_time_s >= {:.0f}", length.horizon_s)});
-  experiment::ExperimentConfig longer = with_overrides(config, set);
+    changes.push_back({{"stop_when"}, fmt::format("virtual_time_s >= {:.0f}", length.horizon_s)});
+  experiment::ExperimentConfig longer = with_overrides(config, changes);
   longer.report = {.attack_baselines = false, .fault_baselines = false, .split_pairs = 0};
   return longer;
 }
@@ -112,14 +152,14 @@ experiment::ExperimentConfig with_length(const experiment::ExperimentConfig& con
 void store_lengths(const experiment::ExperimentConfig& config, const experiment::RunResult& result,
                    std::vector<experiment::KeyFigure>& facts) {
   if (config.runtime.clock == experiment::Clock::wall) return;
-  const experiment::Summary& summary = result.summary;
-  const RunLength run{static_cast<double>(summary.rounds), summary.virtual_time_s, assignments_made(config, result)};
+  const RunLength run{.rounds = static_cast<double>(result.summary.rounds),
+                      .time_s = result.summary.virtual_time_s,
+                      .assignments = assignments_made(config, result)};
   facts.insert(facts.end(), {{kRoundsFact, run.rounds}, {kTimeFact, run.time_s}, {kAssignmentsFact, run.assignments}});
-  // An asynchronous round has only a few updates, so its warm-up is measured in the turns of a miner.
-  const double turns = config.protocol.is_asynchronous() && is_decided_by_start(result) ? kTurnsOnSharedLink : 0;
-  const double updates = std::max(1.0, result.totals["results"].sum.value() / run.rounds);
-  const std::optional<LongerLength> longer = longer_length(config, run, kMostAssignments / kLongRunSeeds,
-                                                           turns * static_cast<double>(summary.miners) / updates);
+
+  const double budget_of_seed = kMostAssignments / kLongRunSeeds;
+  const double fewest_rounds = rounds_for_asynchronous_warm_up(config, result, run);
+  const std::optional<LongerLength> longer = longer_length(config, run, budget_of_seed, fewest_rounds);
   if (!longer) return;
   facts.push_back({kLongerRoundsFact, longer->rounds});
   if (longer->horizon_s > 0) facts.push_back({kHorizonFact, longer->horizon_s});
@@ -128,8 +168,9 @@ void store_lengths(const experiment::ExperimentConfig& config, const experiment:
 }
 
 RunLength stored_length(std::span<const experiment::KeyFigure> facts) {
-  return {named_value(facts, kRoundsFact).value_or(0), named_value(facts, kTimeFact).value_or(0),
-          named_value(facts, kAssignmentsFact).value_or(0)};
+  return {.rounds = named_value(facts, kRoundsFact).value_or(0),
+          .time_s = named_value(facts, kTimeFact).value_or(0),
+          .assignments = named_value(facts, kAssignmentsFact).value_or(0)};
 }
 
 std::optional<LongerLength> stored_longer_length(std::span<const experiment::KeyFigure> facts) {

@@ -17,10 +17,12 @@ inline constexpr std::uint64_t kLongRunSeeds = 5;
 
 /// The size of a finished run.
 struct RunLength {
-  double rounds = 0, time_s = 0;
+  double rounds = 0;
+  double time_s = 0;
   double assignments = 0;  ///< that were really made, with chunks, copies and retries
 };
 
+/// Says how long the longer run of a config is to be.
 struct LongerLength {
   double rounds = 0;              ///< 0 if the budget does not allow twice the rounds of the short run
   double horizon_s = 0;           ///< the time in which the outages settle; 0 if `rounds` will certainly reach it
@@ -50,9 +52,10 @@ inline constexpr double kQuickAssignments = 64'000;
 /// Appends both lengths of a run to its facts (TrialRecord::figures), so that a search can be followed without configs.
 void store_lengths(const experiment::ExperimentConfig& config, const experiment::RunResult& result,
                    std::vector<experiment::KeyFigure>& facts);
-/// It has no assignments before 0.12.0.
+/// Reads the length of the run itself. It has no assignments before 0.12.0.
 [[nodiscard]] RunLength stored_length(std::span<const experiment::KeyFigure> facts);
-/// Also absent in the journals from before 0.11.0, whose studies therefore stay finished without longer runs.
+/// Reads the result of longer_length(). It is also absent in the journals from before 0.11.0, whose studies therefore
+/// stay finished without longer runs.
 [[nodiscard]] std::optional<LongerLength> stored_longer_length(std::span<const experiment::KeyFigure> facts);
 
 }  // namespace stakemine::study

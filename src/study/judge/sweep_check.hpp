@@ -14,7 +14,7 @@ namespace stakemine::study {
 [[nodiscard]] RunRequest check_request(const Sweep& sweep, std::uint64_t cell, SeedRange seeds,
                                        Hardware hardware = Hardware::as_described);
 
-/// Returns the records of a check on the hardware of the config, numbered by their places in `trials`.
+/// Returns the records of a check on the hardware of the config, numbered by their indices in `trials`.
 /// \param trials those of the sweep. Each gets its first new seed, and a goal's further ones are appended.
 [[nodiscard]] std::vector<TrialRecord> repeated_trials(const Sweep& sweep, std::span<const TrialRecord> records,
                                                        std::vector<Trial>& trials);

@@ -13,43 +13,55 @@ class CellRepeater {
  public:
   CellRepeater(const SweepTrials& judged, SearchRuns& runs) : judged_(judged), runs_(runs) {}
 
-  SweepLongRuns of_ends() && {
-    std::set<std::pair<double, std::uint64_t>> by_value;
-    for (std::uint64_t cell = 0; cell < judged_.sweep().cell_count(); ++cell)
-      if (const SweepOption one = cell_candidate(judged_, cell); one.missing == 0)
-        by_value.emplace(one.estimate.value, cell);
-    if (!by_value.empty()) repeat(by_value.rbegin()->second);
-    if (by_value.size() > 1) repeat(by_value.begin()->second);
+  // Repeats the cells with the highest and the lowest figure, among those that have it in all runs.
+  SweepLongRuns repeat_extremes() && {
+    std::set<std::pair<double, std::uint64_t>> cells_by_value;
+    for (std::uint64_t cell = 0; cell < judged_.sweep().cell_count(); ++cell) {
+      const SweepOption candidate = cell_candidate(judged_, cell);
+      if (candidate.missing == 0) cells_by_value.emplace(candidate.estimate.value, cell);
+    }
+    if (cells_by_value.empty()) return std::move(result_);
+    const std::uint64_t highest = cells_by_value.rbegin()->second;
+    const std::uint64_t lowest = cells_by_value.begin()->second;
+    repeat(highest);
+    if (lowest != highest) repeat(lowest);
     return std::move(result_);
   }
 
-  SweepLongRuns of_options(const SweepRanking& ranking) && {
-    const double best = long_value_of(ranking.best(), ranking.settings);
+  // Repeats the two best options, and names the second as the winner if it overtakes the first in longer runs.
+  SweepLongRuns repeat_best_options(const SweepRanking& ranking) && {
+    const double best_value = long_value_of(ranking.best(), ranking.settings);
     const SweepOption& rival = ranking.ranked[1];
     if (rival.place == RankPlace::set_aside) return std::move(result_);
-    const double second = long_value_of(rival, ranking.settings);
-    const double lead = judged_.traits().better == experiment::Better::higher ? second - best : best - second;
-    if (lead <= kLeastDifference * std::abs(best)) return std::move(result_);
+    const double rival_value = long_value_of(rival, ranking.settings);
+    const bool is_higher_better = judged_.traits().better == experiment::Better::higher;
+    const double lead_of_rival = is_higher_better ? rival_value - best_value : best_value - rival_value;
+    if (lead_of_rival <= kLeastDifference * std::abs(best_value)) return std::move(result_);
     result_.winner = rival.name;
     for (NamedLongRun& cell : result_.cells) cell.changes_verdict = true;
     return std::move(result_);
   }
 
  private:
-  // Estimates the figure of an option in the long run, from the drift of its repeated cells.
+  // Repeats an option in its first, middle and last setting. Returns the figure that it has in the long run, as
+  // estimated from the drift of these cells.
   double long_value_of(const SweepOption& option, const std::vector<std::uint64_t>& settings) {
     const std::set<std::uint64_t> repeated{settings.front(), settings[settings.size() / 2], settings.back()};
-    double before = 0, after = 0;
+    double short_sum = 0;
+    double long_sum = 0;
     for (const std::uint64_t setting : repeated) {
-      const double value = cell_candidate(judged_, setting + option.cell).estimate.value;
-      const FigureDrift drift = repeat(setting + option.cell);
-      before += value;
-      after += value > 0 ? value * drift.factor() : drift.long_value;
+      const std::uint64_t cell = setting + option.cell;
+      const double value = cell_candidate(judged_, cell).estimate.value;
+      const FigureDrift drift = repeat(cell);
+      short_sum += value;
+      long_sum += value > 0 ? value * drift.factor() : drift.long_value;
     }
-    if (before > 0) return option.estimate.value * after / before;
-    return option.estimate.value + after / static_cast<double>(repeated.size());
+    // Scale the option's estimate by the drift. Without a positive figure to scale, add the mean of the longer runs.
+    if (short_sum > 0) return option.estimate.value * long_sum / short_sum;
+    return option.estimate.value + long_sum / static_cast<double>(repeated.size());
   }
 
+  // Repeats a cell for longer, and adds it to the result. Returns the drift of the sweep's first metric.
   FigureDrift repeat(std::uint64_t cell) {
     const Sweep& sweep = judged_.sweep();
     const std::string& path = judged_.layout().metrics().front().path;
@@ -58,11 +70,14 @@ class CellRepeater {
                            .first_trial = sweep.trial(cell * judged_.repetitions()),
                            .layout = judged_.layout(),
                            .figures = {{path}}};
-    for (std::uint64_t repetition = 0; repetition < judged_.repetitions(); ++repetition)
-      subject.short_runs.push_back(judged_.run(judged_.trial(cell, repetition).row));
-    const auto run = repeat_for_longer(std::move(subject), runs_);
-    result_.cells.push_back({"`" + sweep.name(cell) + "`", run});
-    return run != nullptr ? run->drift_of(path) : FigureDrift{};
+    for (std::uint64_t repetition = 0; repetition < judged_.repetitions(); ++repetition) {
+      const std::uint64_t row = judged_.trial(cell, repetition).row;
+      subject.short_runs.push_back(judged_.run(row));
+    }
+    const std::shared_ptr<const LongRun> long_run = repeat_for_longer(std::move(subject), runs_);
+    result_.cells.push_back({"`" + sweep.name(cell) + "`", long_run});
+    if (long_run == nullptr) return {};
+    return long_run->drift_of(path);
   }
 
   const SweepTrials& judged_;
@@ -84,7 +99,8 @@ Ruling SweepLongRuns::revised(Ruling ruling) const {
 
 SweepLongRuns repeat_cells(const SweepTrials& judged, const SweepRanking* ranking, SearchRuns& runs) {
   if (!judged.traits().has_steady_state() || varies_rounds(judged.sweep().axes())) return {};
-  return ranking != nullptr ? CellRepeater{judged, runs}.of_options(*ranking) : CellRepeater{judged, runs}.of_ends();
+  if (ranking == nullptr) return CellRepeater{judged, runs}.repeat_extremes();
+  return CellRepeater{judged, runs}.repeat_best_options(*ranking);
 }
 
 }  // namespace stakemine::study

@@ -9,146 +9,212 @@
 namespace stakemine::study {
 namespace {
 
+// Lists the axes that change nothing but the seed.
 std::vector<std::size_t> seed_axes(const Sweep& sweep) {
   std::vector<std::size_t> axes;
-  for (std::size_t axis = 0; axis < sweep.axes().size(); ++axis)
-    if (const auto& changes = sweep.axes()[axis].points.front().changes;
-        changes.size() == 1 && changes.front().path.front() == "seed")
-      axes.push_back(axis);
+  for (std::size_t axis = 0; axis < sweep.axes().size(); ++axis) {
+    const auto& changes = sweep.axes()[axis].points.front().changes;
+    const bool sets_only_seed = changes.size() == 1 && changes.front().path.front() == "seed";
+    if (sets_only_seed) axes.push_back(axis);
+  }
   return axes;
 }
 
-// The repetitions of an axis of seeds overlap, and each run counts once.
+// Collects the runs of an option in these settings, and estimates its figure from them.
 SweepOption candidate_in(const SweepTrials& judged, std::uint64_t option, std::span<const std::uint64_t> settings) {
   const Sweep& sweep = judged.sweep();
-  SweepOption one{.cell = option};
-  std::set<std::pair<std::uint64_t, std::uint64_t>> counted;
+  SweepOption candidate{.cell = option};
+  std::set<std::pair<std::uint64_t, std::uint64_t>> counted;  // the network and the seed of each run
   std::vector<Observation> values;
   for (const std::uint64_t setting : settings) {
-    const std::uint64_t cell = setting + option, network = network_of_cell(sweep, cell);
+    const std::uint64_t cell = setting + option;
+    const std::uint64_t network = network_of_cell(sweep, cell);
     for (std::uint64_t repetition = 0; repetition < judged.repetitions(); ++repetition) {
       const SweepTrials::Trial& trial = judged.trial(cell, repetition);
       const std::uint64_t seed = sweep.trial(cell * judged.repetitions() + repetition).seed;
-      if (!trial.has_record || !counted.emplace(network, seed).second) continue;
-      one.failures.add(trial);
-      one.rows.push_back(trial.row);
-      if (trial.value) values.push_back({*trial.value, seed, trial.facts, network});
-      if (!trial.value || (trial.is_failed && judged.gains_from_loss())) ++one.missing;
+      if (!trial.has_record) continue;
+      // Count each run once, because the repetitions of an axis of seeds overlap.
+      const bool is_new_run = counted.emplace(network, seed).second;
+      if (!is_new_run) continue;
+
+      candidate.failures.add(trial);
+      candidate.rows.push_back(trial.row);
+      if (trial.value) values.push_back({.value = *trial.value, .seed = seed, .run = trial.facts, .setting = network});
+      const bool may_gain_from_failure = trial.is_failed && judged.gains_from_loss();
+      if (!trial.value || may_gain_from_failure) ++candidate.missing;
     }
   }
-  one.estimate = estimate_figure({judged.traits().kind, range_of(judged.traits().unit)}, values);
-  return one;
+  const Estimator estimator{judged.traits().kind, range_of(judged.traits().unit)};
+  candidate.estimate = estimate_figure(estimator, values);
+  return candidate;
 }
 
 // By how much the first value is larger, as a share of the larger one.
 double relative_lead(double first, double second) {
-  return first == second ? 0 : (first - second) / std::max(std::abs(first), std::abs(second));
+  if (first == second) return 0;
+  return (first - second) / std::max(std::abs(first), std::abs(second));
 }
 
+// Returns the share of an option's runs that have failed, and then the share that is `missing`.
+std::pair<double, double> defect_shares_of(const SweepOption& option) {
+  const auto runs = static_cast<double>(option.failures.runs);
+  const double failed_share = static_cast<double>(option.failures.failed) / runs;
+  const double missing_share = static_cast<double>(option.missing) / runs;
+  return {failed_share, missing_share};
+}
+
+// Orders the options in these settings, first by their defects and then by their figure, and compares each with the
+// best one. Leaves out those that have neither a value nor a failure.
 std::vector<SweepOption> ranked_options(const SweepTrials& judged, std::span<const std::uint64_t> options,
                                         std::span<const std::uint64_t> settings) {
   std::vector<SweepOption> ranked;
-  for (const std::uint64_t option : options)
-    if (SweepOption one = candidate_in(judged, option, settings);
-        !one.estimate.by_seed.empty() || one.failures.failed > 0)
-      ranked.push_back(std::move(one));
-  const auto defects = [](const SweepOption& one) {
-    const auto runs = static_cast<double>(one.failures.runs);
-    return std::pair{static_cast<double>(one.failures.failed) / runs, static_cast<double>(one.missing) / runs};
+  for (const std::uint64_t option : options) {
+    SweepOption candidate = candidate_in(judged, option, settings);
+    const bool has_value = !candidate.estimate.by_seed.empty();
+    if (has_value || candidate.failures.failed > 0) ranked.push_back(std::move(candidate));
+  }
+
+  const bool is_higher_better = judged.traits().better == experiment::Better::higher;
+  const auto sort_key = [&](const SweepOption& candidate) {
+    const double value = candidate.estimate.value;
+    return std::pair{defect_shares_of(candidate), is_higher_better ? -value : value};
   };
-  std::ranges::stable_sort(ranked, {}, [&](const SweepOption& one) {
-    return std::pair{defects(one),
-                     judged.traits().better == experiment::Better::higher ? -one.estimate.value : one.estimate.value};
-  });
-  for (SweepOption& one : ranked)
-    one.place = defects(one) > defects(ranked.front()) ? RankPlace::set_aside : place_beside(ranked.front(), one);
+  std::ranges::stable_sort(ranked, {}, sort_key);
+
+  for (SweepOption& candidate : ranked) {
+    const SweepOption& best = ranked.front();
+    const bool has_more_defects = defect_shares_of(candidate) > defect_shares_of(best);
+    candidate.place = has_more_defects ? RankPlace::set_aside : place_beside(best, candidate);
+  }
   return ranked;
 }
 
+// Ranks the options in each setting alone. Names the cells that win there without a failure, and clearly beat the
+// option that is best overall.
 std::vector<std::string> exceptions_of(const SweepTrials& judged, const SweepRanking& ranking,
                                        std::span<const std::uint64_t> options) {
   constexpr double kLeastException = 0.05;
   std::vector<std::string> cells;
   for (const std::uint64_t setting : ranking.settings) {
-    const std::vector<SweepOption> local = ranked_options(judged, options, {&setting, 1});
-    const auto own = std::ranges::find(local, ranking.best().cell, &SweepOption::cell);
-    if (own == local.end() || own->place < RankPlace::worse || local.front().failures.failed > 0) continue;
-    if (own->place == RankPlace::set_aside ||
-        std::abs(relative_lead(local.front().estimate.value, own->estimate.value)) > kLeastException)
-      cells.push_back(judged.sweep().name(setting + local.front().cell));
+    const std::vector<SweepOption> ranked_here = ranked_options(judged, options, {&setting, 1});
+    const auto overall_best = std::ranges::find(ranked_here, ranking.best().cell, &SweepOption::cell);
+    const bool is_beaten = overall_best != ranked_here.end() && overall_best->place >= RankPlace::worse;
+    if (!is_beaten) continue;
+    const SweepOption& best_here = ranked_here.front();
+    if (best_here.failures.failed > 0) continue;
+    const double lead = std::abs(relative_lead(best_here.estimate.value, overall_best->estimate.value));
+    const bool has_more_defects = overall_best->place == RankPlace::set_aside;
+    if (has_more_defects || lead > kLeastException) cells.push_back(judged.sweep().name(setting + best_here.cell));
   }
   return cells;
+}
+
+// Returns for each seed of the rival by what share the best option is better, or NaN if that option lacks the seed.
+std::vector<double> leads_under_each_seed(const FigureEstimate& best, const FigureEstimate& rival,
+                                          experiment::Better better) {
+  const double sign = better == experiment::Better::higher ? 1 : -1;
+  std::vector<double> leads;
+  for (const auto& [seed, rival_value] : rival.by_seed) {
+    const auto entry_of_best = best.by_seed.find(seed);
+    if (entry_of_best == best.by_seed.end()) {
+      leads.push_back(NAN);
+    } else {
+      leads.push_back(sign * relative_lead(entry_of_best->second, rival_value));
+    }
+  }
+  return leads;
 }
 
 }  // namespace
 
 std::uint64_t network_of_cell(const Sweep& sweep, std::uint64_t cell) {
-  return cell - cell_on_axes(sweep, cell, seed_axes(sweep));
+  const std::uint64_t offset_by_seeds = cell_on_axes(sweep, cell, seed_axes(sweep));
+  return cell - offset_by_seeds;
 }
 
 SweepOption cell_candidate(const SweepTrials& judged, std::uint64_t cell) {
-  SweepOption one = candidate_in(judged, cell, std::array<std::uint64_t, 1>{0});
-  one.name = judged.sweep().name(cell);
-  return one;
+  // Use the cell as the option, with a single setting that adds nothing to it.
+  constexpr std::array<std::uint64_t, 1> kNoOffset{0};
+  SweepOption candidate = candidate_in(judged, cell, kNoOffset);
+  candidate.name = judged.sweep().name(cell);
+  return candidate;
 }
 
 RankPlace place_beside(const SweepOption& best, const SweepOption& other) {
   if (&best == &other) return RankPlace::best;
-  if (best.missing + other.missing > 0) return RankPlace::undecided;  // The means are those of the survivors.
-  const FigureEstimate &first = best.estimate, &second = other.estimate;
-  if (std::abs(relative_lead(first.value, second.value)) <= kLeastDifference) return RankPlace::tie;
-  return is_clearly_more(first, second) || is_clearly_more(second, first) ? RankPlace::worse : RankPlace::undecided;
+  // Compare no means if a run is missing, because they would cover only the runs that went well.
+  if (best.missing + other.missing > 0) return RankPlace::undecided;
+  const double lead = std::abs(relative_lead(best.estimate.value, other.estimate.value));
+  if (lead <= kLeastDifference) return RankPlace::tie;
+  const bool differs_clearly =
+      is_clearly_more(best.estimate, other.estimate) || is_clearly_more(other.estimate, best.estimate);
+  return differs_clearly ? RankPlace::worse : RankPlace::undecided;
 }
 
 std::vector<const SweepOption*> SweepRanking::to_confirm() const {
-  const auto rejected =
-      std::ranges::find_if(ranked, [](const SweepOption& one) { return one.place >= RankPlace::worse; });
-  if (rejected == ranked.end()) return {};
-  if (rejected->place == RankPlace::set_aside) return {&best()};
-  return {&best(), &*rejected};
+  const auto is_rejected = [](const SweepOption& option) { return option.place >= RankPlace::worse; };
+  const auto first_rejected = std::ranges::find_if(ranked, is_rejected);
+  if (first_rejected == ranked.end()) return {};
+  if (first_rejected->place == RankPlace::set_aside) return {&best()};
+  return {&best(), &*first_rejected};
 }
 
 std::optional<SweepRanking> rank_options(const SweepTrials& judged) {
   const Sweep& sweep = judged.sweep();
   SweepRanking ranking{.axes = choice_axes(sweep)};
   if (judged.traits().better == experiment::Better::neither || ranking.axes.empty()) return std::nullopt;
-  const bool varies_seed = !seed_axes(sweep).empty();  // A single cell then fails or wins by chance.
+
+  // Split the number of each cell into its option and its setting. Keep a setting only if one of its runs has not
+  // failed. With an axis of seeds, keep all, because a single cell then fails or wins by chance.
+  const bool varies_seed = !seed_axes(sweep).empty();
   std::vector<std::uint64_t> options;
   std::set<std::uint64_t> settings;
   for (std::uint64_t cell = 0; cell < sweep.cell_count(); ++cell) {
     const std::uint64_t option = cell_on_axes(sweep, cell, ranking.axes);
-    if (option == cell) options.push_back(cell);
-    if (varies_seed || failed_runs_of(judged, cell).failed < judged.repetitions()) settings.insert(cell - option);
+    const std::uint64_t setting = cell - option;
+    if (setting == 0) options.push_back(option);
+    const bool keeps_setting = varies_seed || failed_runs_of(judged, cell).failed < judged.repetitions();
+    if (keeps_setting) settings.insert(setting);
   }
   ranking.settings.assign(settings.begin(), settings.end());
   ranking.is_averaged = options.size() < sweep.cell_count();
   ranking.skips_failed_cells = options.size() * settings.size() < sweep.cell_count();
+
   ranking.ranked = ranked_options(judged, options, ranking.settings);
-  if (ranking.ranked.size() < 2 || ranking.best().failures.failed == ranking.best().failures.runs) return std::nullopt;
+  if (ranking.ranked.size() < 2) return std::nullopt;
+  const FailedRuns& failures_of_best = ranking.best().failures;
+  if (failures_of_best.failed == failures_of_best.runs) return std::nullopt;
   if (!varies_seed) ranking.exceptions = exceptions_of(judged, ranking, options);
   return ranking;
 }
 
 RankingCheck check_ranking(const SweepTrials& judged, const SweepRanking& ranking, const SweepTrials& fresh) {
-  using enum Ruling;
-  using enum RankingCheck::Reason;
+  using Reason = RankingCheck::Reason;
   const std::vector<const SweepOption*> tested = ranking.to_confirm();
   if (tested.empty() || fresh.path() != judged.path()) return {};
+
+  // Collect the runs under the new seeds. If only the best option is tested, `rival` is that option too.
   const SweepOption best = candidate_in(fresh, tested.front()->cell, ranking.settings);
   const SweepOption rival = candidate_in(fresh, tested.back()->cell, ranking.settings);
-  if (std::min(best.rows.size(), rival.rows.size()) < ranking.best().rows.size()) return {};
-  if (best.failures.failed > ranking.best().failures.failed) return {refuted, own_failures, best.failures};
-  if (best.estimate.rests_on_one_seed()) return {by_chance, one_seed};
-  if (tested.size() == 1) return {best.failures.failed > 0 ? by_chance : confirmed, own_failures, best.failures};
-  if (rival.failures.failed > best.failures.failed) return {confirmed, rival_failures, rival.failures};
+  const SweepOption& best_in_sweep = ranking.best();
+  const bool lacks_runs = std::min(best.rows.size(), rival.rows.size()) < best_in_sweep.rows.size();
+  if (lacks_runs) return {};
 
-  const double sign = judged.traits().better == experiment::Better::higher ? 1 : -1;
-  std::vector<double> leads;
-  for (const auto& [seed, value] : rival.estimate.by_seed) {
-    const auto own = best.estimate.by_seed.find(seed);
-    leads.push_back(own == best.estimate.by_seed.end() ? NAN : sign * relative_lead(own->second, value));
+  // Judge by the failures first.
+  const bool fails_more_than_in_sweep = best.failures.failed > best_in_sweep.failures.failed;
+  if (fails_more_than_in_sweep) return {Ruling::refuted, Reason::own_failures, best.failures};
+  if (best.estimate.rests_on_one_seed()) return {Ruling::by_chance, Reason::one_seed};
+  const bool has_rival = tested.size() > 1;
+  if (!has_rival) {
+    const Ruling ruling = best.failures.failed > 0 ? Ruling::by_chance : Ruling::confirmed;
+    return {ruling, Reason::own_failures, best.failures};
   }
-  return {best.estimate.value == rival.estimate.value ? refuted : ruling_on(leads), lead};  // Equal values are no lead.
+  if (rival.failures.failed > best.failures.failed) return {Ruling::confirmed, Reason::rival_failures, rival.failures};
+
+  // Then judge by the lead over the rival. Equal values are no lead.
+  if (best.estimate.value == rival.estimate.value) return {Ruling::refuted, Reason::lead};
+  const std::vector<double> leads = leads_under_each_seed(best.estimate, rival.estimate, judged.traits().better);
+  return {ruling_on(leads), Reason::lead};
 }
 
 }  // namespace stakemine::study

@@ -27,11 +27,13 @@ struct SweepOption {
   RankPlace place = RankPlace::worse;
 };
 
-/// The cell stands for all that differ from it only by an axis of seeds.
+/// Returns the first of the cells that differ from this one only by an axis of seeds. It stands for all of them.
 [[nodiscard]] std::uint64_t network_of_cell(const Sweep& sweep, std::uint64_t cell);
 
+/// Collects the runs of a single cell, and estimates its figure.
 [[nodiscard]] SweepOption cell_candidate(const SweepTrials& judged, std::uint64_t cell);
 
+/// Compares the figure of an option with that of the best one. It never returns `set_aside`.
 [[nodiscard]] RankPlace place_beside(const SweepOption& best, const SweepOption& other);
 
 /// Orders the combinations of the axes that the designer of a network chooses. The other axes are the *setting*.

@@ -46,10 +46,14 @@ class SweepTrials {
   [[nodiscard]] RunView run(std::uint64_t row) const { return layout_.view(records_[row]); }
 
  private:
-  /// Returns whether a constant answer does well by the first metric.
+  /// Fills the trials from their records. Returns whether a constant answer does well by the first metric.
   bool read_records();
-  void compare_flop();
-  void compare_work(const WorkMeasure& measure);
+  /// Replaces a figure that counts useful shards by the same in flop, if the shards of the cells hold different work.
+  void use_flop_if_shards_differ();
+  /// Compares the work of the cells by each measure that the figure implies.
+  void apply_implied_measures();
+  /// Marks the trials of a cell as failed if it does over kToleratedShortfall less work than a comparable cell.
+  void fail_cells_with_little_work(const WorkMeasure& measure);
 
   const Sweep* sweep_;
   RecordLayout layout_;
@@ -64,8 +68,9 @@ class SweepTrials {
 
 /// Counts the runs of one or more cells that failed.
 struct FailedRuns {
-  std::uint64_t runs = 0, failed = 0;
-  bool has_model = false;
+  std::uint64_t runs = 0;
+  std::uint64_t failed = 0;
+  bool has_model = false;  ///< whether a run that `by_outcome` counts is judged by the quality of its model
   std::map<experiment::Outcome, std::uint64_t> by_outcome;  ///< of those that failed; a usable one missed the target
   std::uint64_t lossy = 0;                                  ///< those that failed only because they lose too much
   double lost_sum = 0;                                      ///< of the runs' lost shares

@@ -10,7 +10,8 @@ namespace {
 // Indices of requirements. The index after the last one stands for a failure that no limit explains.
 using RequirementSet = std::set<std::size_t>;
 
-// The requirements that the check does not confirm.
+// Returns the requirements that the new seeds of a check do not confirm. If its time limit lacks a margin, they include
+// those that fail on slower hardware.
 RequirementSet doubted_requirements(const Goal& goal, const DesignCheck& check) {
   RequirementSet doubted;
   const Sample fresh = sample_of(goal, check.design);
@@ -36,64 +37,93 @@ class TradeOffFinder {
  private:
   [[nodiscard]] const Design& chosen() const { return result_.designs[*result_.chosen]; }
 
+  // Whether a design other than the chosen one has had a check, or the checks have passed over it although it meets the
+  // goal and is better.
   [[nodiscard]] bool is_rejected(std::size_t index) const {
     if (index == result_.chosen) return false;
     if (result_.check_of(index) != nullptr) return true;
-    const Design& design = result_.designs[index];
-    const Standing standing = standing_of(goal_, design);
-    return !result_.checks.empty() && standing.meets() && standing < standing_of(goal_, chosen());
+    if (result_.checks.empty()) return false;
+    const Standing standing = standing_of(goal_, result_.designs[index]);
+    return standing.meets() && standing < standing_of(goal_, chosen());
   }
 
-  // A rejected design without a check of its own shares the failures of the others.
+  // Returns the requirements because of which a design was rejected. A design without a check of its own shares the
+  // failures of the other rejected ones.
   [[nodiscard]] RequirementSet reasons_of_rejection(std::size_t index) const {
-    if (const DesignCheck* const own = result_.check_of(index)) return doubted_requirements(goal_, *own);
+    const DesignCheck* const check_of_design = result_.check_of(index);
+    if (check_of_design != nullptr) return doubted_requirements(goal_, *check_of_design);
     RequirementSet reasons;
     for (const DesignCheck& check : result_.checks)
       if (check.index != result_.chosen) reasons.merge(doubted_requirements(goal_, check));
     return reasons;
   }
 
+  [[nodiscard]] bool is_rejected_only_for(std::size_t index, std::size_t requirement) const {
+    return reasons_of_rejection(index) == RequirementSet{requirement};
+  }
+
+  // Whether this requirement is the only one that a design misses. \param criteria those of that design.
   [[nodiscard]] bool misses_only(std::size_t index, const Criteria& criteria, std::size_t requirement) const {
-    if (is_rejected(index)) return reasons_of_rejection(index) == RequirementSet{requirement};
+    if (is_rejected(index)) return is_rejected_only_for(index, requirement);
     return missed_requirements(goal_, criteria) == std::vector{requirement};
   }
 
+  // Computes TradeOff::binds.
   [[nodiscard]] bool binds(std::size_t requirement) const {
     constexpr double kClose = 0.01;
-    const Criteria of_chosen = criteria_of(goal_, chosen()).value();
-    // A figure of 0, such as no loss, has not been pushed to its limit.
-    const double figure = of_chosen[requirement + 1];
-    if (figure != 0 && goal_.requirements[requirement].distance(figure) <= kClose) return true;
+    const Criteria chosen_criteria = criteria_of(goal_, chosen()).value();
+    const double chosen_objective = chosen_criteria.front();
+    const double chosen_figure = chosen_criteria[requirement + 1];
+    // Test whether the chosen design is at the limit. A figure of 0, such as no loss, has not been pushed there.
+    const bool is_at_limit = chosen_figure != 0 && goal_.requirements[requirement].distance(chosen_figure) <= kClose;
+    if (is_at_limit) return true;
+
+    // Look for a clearly better design that only this requirement excludes.
     for (std::size_t index = 0; index < result_.designs.size(); ++index) {
       const std::optional<Criteria> criteria = criteria_of(goal_, result_.designs[index]);
-      const bool is_better = criteria && goal_.gain(criteria->front(), of_chosen.front()) > kClose;
+      if (!criteria) continue;
+      const bool is_better = goal_.gain(criteria->front(), chosen_objective) > kClose;
       if (is_better && misses_only(index, *criteria, requirement)) return true;
     }
     return false;
   }
 
-  // Whether the checks allow the design under the changed goal, whose one limit has moved by this share.
+  // Whether the checks allow the design under the changed goal, whose one limit is looser by this share, or tighter if
+  // the share is negative.
   [[nodiscard]] bool passes_checks(std::size_t index, const Goal& changed, std::size_t requirement,
                                    double share) const {
     const DesignCheck* const check = result_.check_of(index);
-    if (index == result_.chosen)
-      return share > 0 || check == nullptr || sample_of(changed, check->design).constraints[requirement].holds;
+    if (index == result_.chosen) {
+      // The chosen design must meet a tighter limit under its new seeds too.
+      const bool is_looser = share > 0;
+      if (is_looser || check == nullptr) return true;
+      const Sample on_new_seeds = sample_of(changed, check->design);
+      return on_new_seeds.constraints[requirement].holds;
+    }
     if (!is_rejected(index)) return true;
-    if (share < 0 || reasons_of_rejection(index) != RequirementSet{requirement}) return false;
+
+    // A rejected design passes only if the limit is looser and was its only failure. Its check must then leave no
+    // doubt.
+    const bool is_tighter = share < 0;
+    if (is_tighter || !is_rejected_only_for(index, requirement)) return false;
     return check == nullptr || doubted_requirements(changed, *check).empty();
   }
 
+  // Returns the best design that meets the goal if one limit is looser by this share. The chosen design wins a tie.
   [[nodiscard]] std::optional<std::size_t> best_with_limit(std::size_t requirement, double share) const {
     const Goal changed = goal_.loosened(requirement, share);
     std::optional<std::size_t> best;
-    Standing of_best;
+    Standing best_standing;
     for (std::size_t index = 0; index < result_.designs.size(); ++index) {
-      if (!result_.designs[index].has_all_seeds) continue;
-      const Standing standing = standing_of(changed, result_.designs[index]);
-      const bool is_better = standing < of_best || (standing == of_best && index == result_.chosen);
-      if (!standing.meets() || !is_better || !passes_checks(index, changed, requirement, share)) continue;
+      const Design& design = result_.designs[index];
+      if (!design.has_all_seeds) continue;
+      const Standing standing = standing_of(changed, design);
+      if (!standing.meets()) continue;
+      const bool wins_tie = standing == best_standing && index == result_.chosen;
+      const bool is_better = standing < best_standing || wins_tie;
+      if (!is_better || !passes_checks(index, changed, requirement, share)) continue;
       best = index;
-      of_best = standing;
+      best_standing = standing;
     }
     return best;
   }

@@ -18,38 +18,113 @@ namespace {
 bool demands_quality(const JudgedFigure& figure) {
   using enum experiment::LostWork;
   const experiment::LostWork effect = figure.traits.lost_work;
-  return effect == counted || ((effect == harms || effect == until_target) && figure.wanted == figure.traits.better);
+  if (effect == counted) return true;
+  const bool is_worsened_by_loss = effect == harms || effect == until_target;
+  return is_worsened_by_loss && figure.wanted == figure.traits.better;
 }
 
-// A shorter `step_time` describes a faster machine, and no smaller job.
+// Whether the field with this path may change how much work a shard is. `step_time` does not count, because a shorter
+// one describes a faster machine, and no smaller job.
 bool may_change_work_of_shard(const std::vector<std::string>& path) {
   if (path.empty() || path[0] != "task") return false;
-  return path.size() == 1 || path[1] == "local_steps" || path[1] == "training" || path[1] == "scaling" ||
-         (path[1].starts_with("shard_") && path[1] != "shard_size");
+  const bool is_whole_task = path.size() == 1;
+  if (is_whole_task) return true;
+  const std::string& key = path[1];
+  if (key.starts_with("shard_")) return key != "shard_size";
+  return key == "local_steps" || key == "training" || key == "scaling";
 }
 
+bool may_change_number_of_shards(const std::vector<std::string>& path) {
+  if (path.empty() || path[0] != "task") return false;
+  const bool is_whole_task = path.size() == 1;
+  return is_whole_task || path[1] == "placement" || path[1].starts_with("shards");
+}
+
+// A path into the miners has the form miners/<group>/<key>.
 bool changes_number_of_miners(const std::vector<std::string>& path) {
-  return !path.empty() && path[0] == "miners" && (path.size() < 3 || path[2] == "count" || path[2] == "identities");
+  if (path.empty() || path[0] != "miners") return false;
+  const bool replaces_whole_groups = path.size() < 3;
+  return replaces_whole_groups || path[2] == "count" || path[2] == "identities";
 }
 
 // Whether more miners make each shard smaller, because the job has a fixed size.
 bool divides_job_among_miners(const experiment::ExperimentConfig& config) {
   const auto* const timing = config.task.options_as<tasks::TimingTask::Options>();
-  return timing != nullptr ? timing->scaling == tasks::Scaling::strong : config.task.is<tasks::LearningTask>();
+  if (timing != nullptr) return timing->scaling == tasks::Scaling::strong;
+  return config.task.is<tasks::LearningTask>();
+}
+
+// Whether an axis may change the work of a shard, directly or through the number of miners.
+bool may_vary_work_of_shard(const Sweep& sweep) {
+  const auto changes_work = [&](const config::Override& change) {
+    if (may_change_work_of_shard(change.path)) return true;
+    return changes_number_of_miners(change.path) && divides_job_among_miners(sweep.config(sweep.valid_cell()));
+  };
+  const auto varies_work = [&](const config::Axis& axis) {
+    return std::ranges::any_of(axis.points.front().changes, changes_work);
+  };
+  return std::ranges::any_of(sweep.axes(), varies_work);
+}
+
+bool has_judged_figure(std::span<const JudgedFigure> figures, const char* path) {
+  return std::ranges::count(figures, path, &JudgedFigure::path) > 0;
+}
+
+// Whether the study wants the figure with this path to be low.
+bool wants_low_figure(std::span<const JudgedFigure> figures, const std::string& path) {
+  return std::ranges::any_of(figures, [&](const JudgedFigure& figure) {
+    return figure.path == path && figure.wanted == experiment::Better::lower;
+  });
+}
+
+// Returns the first figure that lost work flatters, or else the first one that it may flatter. Null if there is none.
+const JudgedFigure* first_flattered_figure(std::span<const JudgedFigure> figures) {
+  for (const JudgedFigure& figure : figures)
+    if (figure.traits.is_flattered()) return &figure;
+  for (const JudgedFigure& figure : figures)
+    if (figure.traits.lost_work == experiment::LostWork::unknown) return &figure;
+  return nullptr;
+}
+
+// Chooses whether work is compared as a share of the assigned work, for a round, or for a whole run.
+// \param effect of lost work on the figure that it flatters.
+WorkMeasure::Basis basis_of_compared_work(std::span<const JudgedFigure> figures, experiment::LostWork effect,
+                                          ProblemSize size) {
+  using enum experiment::LostWork;
+  const auto lets_job_grow = [](const JudgedFigure& figure) {
+    return figure.traits.sizes_job && figure.wanted == experiment::Better::higher;
+  };
+  const bool has_varying_job = size == ProblemSize::varies || std::ranges::any_of(figures, lets_job_grow);
+  if (has_varying_job || effect == flatters_share || effect == unknown) return WorkMeasure::Basis::assigned;
+  if (effect == flatters_round || has_judged_figure(figures, "rounds")) return WorkMeasure::Basis::round;
+  return WorkMeasure::Basis::run;
+}
+
+// Appends one measure for each region that has a flattered figure, unless the study limits that region's loss itself.
+void add_measures_of_regions(std::span<const JudgedFigure> figures, std::vector<WorkMeasure>& measures) {
+  for (const JudgedFigure& figure : figures) {
+    const std::string region = region_of_figure(figure.path);
+    if (region.empty() || !figure.traits.is_flattered()) continue;
+    const bool has_limit_on_loss = wants_low_figure(figures, region + "/lost_share");
+    const bool has_measure = std::ranges::count(measures, region, &WorkMeasure::region) > 0;
+    if (has_limit_on_loss || has_measure) continue;
+    measures.push_back({.basis = WorkMeasure::Basis::region, .figure = figure.metric, .region = region});
+  }
 }
 
 }  // namespace
 
-// Shards of random lengths differ a little from run to run.
 bool have_different_shards(std::span<const RunWork> runs) {
-  constexpr double kAlike = 1.05;
-  double least = std::numeric_limits<double>::infinity(), most = 0;
+  // Tolerate a small ratio, because shards of random lengths differ a little from run to run.
+  constexpr double kToleratedRatio = 1.05;
+  double min_flop = std::numeric_limits<double>::infinity();
+  double max_flop = 0;
   for (const RunWork& run : runs) {
     if (run.useful_flop <= 0 || run.useful <= 0) continue;
-    least = std::min(least, run.flop_per_shard());
-    most = std::max(most, run.flop_per_shard());
+    min_flop = std::min(min_flop, run.flop_per_shard());
+    max_flop = std::max(max_flop, run.flop_per_shard());
   }
-  return most > kAlike * least;
+  return max_flop > kToleratedRatio * min_flop;
 }
 
 experiment::Better wanted_by(const config::Condition& condition) {
@@ -58,22 +133,32 @@ experiment::Better wanted_by(const config::Condition& condition) {
 
 double WorkMeasure::of(const RunWork& work) const {
   if (basis == Basis::ratings) return 1 - work.missed_ratings;
-  if (basis == Basis::region)
-    return figure < work.lost_in_region.size() ? 1 - work.lost_in_region[figure].value_or(0) : 1;
-  const double shards = work.useful + (allows_loss || allows_lost_work ? work.lost_share * work.assigned : 0);
-  // Lost shards that are longer than the mean count as so many more.
+  if (basis == Basis::region) {
+    if (figure >= work.lost_in_region.size()) return 1;
+    return 1 - work.lost_in_region[figure].value_or(0);
+  }
+
+  // Count lost shards as done if a condition of the user limits them.
+  const bool excuses_loss = allows_loss || allows_lost_work;
+  const double excused_shards = excuses_loss ? work.lost_share * work.assigned : 0;
+  const double shards = work.useful + excused_shards;
+  // Subtract more if the lost shards are longer than the mean, because they count as so many more.
   const double further_loss = allows_lost_work ? 0 : std::max(0.0, work.lost_work_share - work.lost_share);
   const double done = std::max(0.0, shards - further_loss * work.assigned);
   if (basis == Basis::assigned) return done / std::max(1.0, work.assigned);
-  const double of_run = in_flop && work.flop_per_shard() > 0 ? shards * work.flop_per_shard() : done;
-  return basis == Basis::run ? of_run : of_run / std::max(1.0, work.rounds);
+
+  const bool counts_flop = in_flop && work.flop_per_shard() > 0;
+  const double work_of_run = counts_flop ? shards * work.flop_per_shard() : done;
+  if (basis == Basis::run) return work_of_run;
+  return work_of_run / std::max(1.0, work.rounds);
 }
 
 std::vector<std::vector<std::string>> varied_paths(std::span<const config::Axis> axes) {
   std::vector<std::vector<std::string>> paths;
-  for (const config::Axis& axis : axes)
-    for (const config::Override& change : axis.points.front().changes)
-      if (axis.points.size() > 1) paths.push_back(change.path);
+  for (const config::Axis& axis : axes) {
+    if (axis.points.size() <= 1) continue;
+    for (const config::Override& change : axis.points.front().changes) paths.push_back(change.path);
+  }
   return paths;
 }
 
@@ -91,61 +176,40 @@ ProblemSize problem_size_of(std::span<const config::Axis> axes) {
 }
 
 ProblemSize problem_size_of(std::span<const std::vector<std::string>> paths) {
-  const ProblemSize fixed =
-      std::ranges::any_of(paths, may_change_work_of_shard) ? ProblemSize::other_shards : ProblemSize::fixed;
-  bool varies = false;
-  for (const std::vector<std::string>& path : paths) {
-    if (path.empty()) continue;
-    // The mode decides how much a round assigns, so shares would hide the difference.
-    if (path.size() > 1 && path[0] == "protocol" && path[1] == "mode") return fixed;
-    varies = varies || changes_number_of_miners(path) ||
-             (path[0] == "task" && (path.size() == 1 || path[1] == "placement" || path[1].starts_with("shards")));
-  }
-  return varies ? ProblemSize::varies : fixed;
+  // Treat the size as fixed if the mode changes. The mode decides how much a round assigns, so shares would hide the
+  // difference.
+  const auto is_mode = [](const std::vector<std::string>& path) {
+    return path.size() > 1 && path[0] == "protocol" && path[1] == "mode";
+  };
+  const bool changes_mode = std::ranges::any_of(paths, is_mode);
+  const bool changes_miners = std::ranges::any_of(paths, changes_number_of_miners);
+  const bool changes_shards = std::ranges::any_of(paths, may_change_number_of_shards);
+  if (!changes_mode && (changes_miners || changes_shards)) return ProblemSize::varies;
+  if (std::ranges::any_of(paths, may_change_work_of_shard)) return ProblemSize::other_shards;
+  return ProblemSize::fixed;
 }
 
 std::string_view objective_in_flop(const Sweep& sweep) {
   std::string objective = sweep.sweep_config().most.value_or("");
   if (objective.starts_with('/')) objective.erase(0, 1);
-  if (objective != "useful_rate" && objective != "useful_shards") return {};
-  for (const config::Axis& axis : sweep.axes())
-    for (const config::Override& change : axis.points.front().changes)
-      if (may_change_work_of_shard(change.path) ||
-          (changes_number_of_miners(change.path) && divides_job_among_miners(sweep.config(sweep.valid_cell()))))
-        return objective == "useful_rate" ? "useful_flop_rate" : "useful_flop";
-  return {};
+  const bool counts_useful_shards = objective == "useful_rate" || objective == "useful_shards";
+  if (!counts_useful_shards || !may_vary_work_of_shard(sweep)) return {};
+  return objective == "useful_rate" ? "useful_flop_rate" : "useful_flop";
 }
 
 std::vector<WorkMeasure> implied_measures(std::span<const JudgedFigure> figures, ProblemSize size) {
-  using enum WorkMeasure::Basis;
-  using enum experiment::Better;
-  using enum experiment::LostWork;
-  const auto wants = [&](const std::string& path, experiment::Better side) {
-    return std::ranges::any_of(figures,
-                               [&](const JudgedFigure& one) { return one.path == path && one.wanted == side; });
-  };
-  const auto has = [&](const char* path) { return std::ranges::count(figures, path, &JudgedFigure::path) > 0; };
-  auto first = std::ranges::find_if(figures, &experiment::FigureTraits::is_flattered, &JudgedFigure::traits);
-  if (first == figures.end())
-    first = std::ranges::find(figures, unknown, [](const JudgedFigure& one) { return one.traits.lost_work; });
-  if (first == figures.end() || std::ranges::any_of(figures, demands_quality)) return {};
+  const JudgedFigure* const flattered = first_flattered_figure(figures);
+  if (flattered == nullptr || std::ranges::any_of(figures, demands_quality)) return {};
+  // Compare no work for a total until a target, which includes the effect of the loss.
+  const experiment::LostWork effect = flattered->traits.lost_work;
+  const bool is_total = effect == experiment::LostWork::flatters_run;
+  if (is_total && has_judged_figure(figures, "stop_when/reached")) return {};
 
-  const experiment::LostWork effect = first->traits.lost_work;
-  if (effect == flatters_run && has("stop_when/reached")) return {};  // It is then a total until a target.
-  const auto sizes_job = [](const JudgedFigure& one) { return one.traits.sizes_job && one.wanted == higher; };
-  const bool is_share = size == ProblemSize::varies || effect == flatters_share || effect == unknown ||
-                        std::ranges::any_of(figures, sizes_job);
-  const WorkMeasure::Basis of_amount = effect == flatters_round || has("rounds") ? round : run;
-  std::vector<WorkMeasure> measures{{.basis = is_share ? assigned : of_amount,
-                                     .allows_loss = wants("lost_share", lower),
-                                     .allows_lost_work = wants("lost_work_share", lower),
+  std::vector<WorkMeasure> measures{{.basis = basis_of_compared_work(figures, effect, size),
+                                     .allows_loss = wants_low_figure(figures, "lost_share"),
+                                     .allows_lost_work = wants_low_figure(figures, "lost_work_share"),
                                      .in_flop = size == ProblemSize::other_shards}};
-  for (const JudgedFigure& one : figures) {
-    const std::string name = region_of_figure(one.path);
-    if (!name.empty() && one.traits.is_flattered() && !wants(name + "/lost_share", lower) &&
-        std::ranges::count(measures, name, &WorkMeasure::region) == 0)
-      measures.push_back({.basis = region, .figure = one.place, .region = name});
-  }
+  add_measures_of_regions(figures, measures);
   return measures;
 }
 
@@ -156,10 +220,13 @@ bool gains_from_missed_ratings(std::span<const JudgedFigure> figures) {
   });
 }
 
-// The result is rounded, so that nine of ten shards fall short by exactly a tenth, which is still tolerated.
 double shortfall_of(double work, double most) {
-  constexpr double kSteps = 1e9;
-  return work > 0 ? std::round(kSteps * (1 - work / std::max(work, most))) / kSteps : 1;
+  constexpr double kNineDecimals = 1e9;
+  const bool has_work = work > 0;
+  if (!has_work) return 1;
+  const double shortfall = 1 - work / std::max(work, most);
+  // Round the result, so that nine of ten shards fall short by exactly a tenth, which is still tolerated.
+  return std::round(kNineDecimals * shortfall) / kNineDecimals;
 }
 
 }  // namespace stakemine::study

@@ -29,17 +29,18 @@ struct WorkMeasure {
   Basis basis = Basis::run;
   bool allows_loss = false;       ///< a condition of the user limits lost shards, so they count as done
   bool allows_lost_work = false;  ///< another one limits their work, so it does not matter how long they are
-  std::size_t figure = 0;         ///< for a region: the place of a figure about it
+  std::size_t figure = 0;         ///< for a region: the index of a figure about it
   std::string region{};           ///< such as "regions/asia"
   bool in_flop = false;           ///< for a run or round whose shards take any work; else it counts shards
 
+  /// Returns how much work a run has done by this measure: shards or flop for `run` and `round`, and otherwise a share.
   [[nodiscard]] double of(const RunWork& work) const;
 };
 
 /// A figure that a study judges by.
 struct JudgedFigure {
   std::string path;
-  std::size_t place = 0;                                    ///< among the figures of append_work()
+  std::size_t metric = 0;                                   ///< its index among the figures of append_work()
   experiment::Better wanted = experiment::Better::neither;  ///< by the objective, or by the side of a limit
   experiment::FigureTraits traits = experiment::traits_of(path);
 };
