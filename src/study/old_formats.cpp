@@ -28,19 +28,43 @@ class OldJournalSource final : public CandidateSource {
     return !has_ended_;
   }
 
+  // Runs the candidate as an old release did. An empty sample stands in for the runs that it did not make.
   std::optional<Sample> measure(SeedRange seeds, Hardware hardware) override {
     if (has_ended_) return std::nullopt;
     if (hardware == Hardware::slower_with_long_limits) return Sample{};
     std::optional<Sample> sample = inner_->measure(seeds, hardware);
-    if (!sample) return hardware == Hardware::as_described && rules().tests_margin ? Sample{} : sample;
+    if (!sample) {
+      const bool may_have_been_skipped = hardware == Hardware::as_described && rules().tests_margin;
+      if (may_have_been_skipped) return Sample{};
+      return std::nullopt;
+    }
     for (RunFacts& run : sample->runs) run.unobserved_faults.reset();
     return sample;
   }
 
  private:
   CandidateSource* inner_;
-  bool has_ended_ = false;
+  bool has_ended_ = false;  // whether no further candidate is left
 };
+
+// The indices of the judge's rules in their record, as values_to_store() writes it.
+struct StoredRuleIndex {
+  static constexpr std::size_t kIsStochastic = 0;
+  static constexpr std::size_t kHasRareFaults = 1;
+  static constexpr std::size_t kMaxSeeds = 2;
+  static constexpr std::size_t kHasOwnRule = 3;
+  static constexpr std::size_t kTestsMargin = 4;
+  static constexpr std::size_t kCount = 5;
+};
+
+// Whether the releases before 0.12.0 let a figure with this name have the kind `steady`.
+bool was_steady_by_name(std::string_view name) {
+  constexpr auto kSteady =
+      std::to_array<std::string_view>({"round_s", "per_round", "response_s", "latency_mean_s", "latency_median_s",
+                                       "overhead", "error_rate", "caught_share", "wrong_share", "reward_share",
+                                       "pay_share", "pay_against_honest", "honest_share", "validators_share"});
+  return std::ranges::count(kSteady, name) > 0;
+}
 
 }  // namespace
 
@@ -57,7 +81,8 @@ std::string kind_of_old_note(std::string_view topic, std::string_view text) {
   if (text.starts_with("/identity/")) return "shut_out";
   if (text.starts_with("real rounds may take")) return "packet_loss";
   if (text.starts_with("with TCP, ")) return "tcp";
-  return text.ends_with("set /protocol/message_time") ? "untimed_messages" : "other";
+  if (text.ends_with("set /protocol/message_time")) return "untimed_messages";
+  return "other";
 }
 
 // The trials of 0.1.0 and 0.2.0 stored no values for the search.
@@ -67,38 +92,52 @@ bool has_limit_search(std::span<const TrialRecord> records) {
 
 bool decide_as_old_judge(Judge& judge, CandidateSource& source, SeedRange seeds) {
   OldJournalSource old{source};
-  return judge.decide(old, seeds) || old.has_ended();
+  const bool has_all_runs = judge.decide(old, seeds);
+  // The journal is also complete if it lacks only the further seeds of the last candidate.
+  return has_all_runs || old.has_ended();
 }
 
-// A plan has digits since 0.9.0, whose record has only the first three values.
 StoredRules stored_rules(const PlanConfig& plan, const TrialRecord* stored) {
-  if (stored == nullptr) return {{.is_at_boundary = plan.digits.has_value()}, true};
+  using Index = StoredRuleIndex;
+  StoredRules rules;
+  if (stored == nullptr) {
+    // Recognise a plan of 0.9.0 or later by its digits.
+    rules.is_at_boundary = plan.digits.has_value();
+    rules.has_old_judge = true;
+    return rules;
+  }
+
+  // Pad the record with absent values, because that of 0.9.0 has only the first three.
   std::vector<std::optional<double>> values = stored->values;
-  values.resize(5);
-  const double seeds = values[2] > 0.0 ? std::min(*values[2], double{kMostPlanSeeds}) : kMostNewSeeds;
-  return {{.is_stochastic = values[0] != 0.0,
-           .has_rare_faults = values[1] == 1.0,
-           .has_own_rule = values[3] == 1.0,
-           .tests_margin = values[4] != 0.0 && is_time_limit_field(plan.pointer),
-           .most_seeds = static_cast<std::uint64_t>(seeds)},
-          !values[4]};
+  values.resize(Index::kCount);
+  rules.has_old_judge = !values[Index::kTestsMargin].has_value();
+  // An absent value differs from both 0 and 1, so `!= 0.0` defaults to true, and `== 1.0` to false.
+  rules.is_stochastic = values[Index::kIsStochastic] != 0.0;
+  rules.has_rare_faults = values[Index::kHasRareFaults] == 1.0;
+  rules.has_own_rule = values[Index::kHasOwnRule] == 1.0;
+  rules.tests_margin = values[Index::kTestsMargin] != 0.0 && is_time_limit_field(plan.pointer);
+  const double seeds = values[Index::kMaxSeeds].value_or(0);
+  if (seeds > 0) rules.most_seeds = static_cast<std::uint64_t>(std::min(seeds, double{kMostPlanSeeds}));
+  return rules;
 }
 
 std::vector<std::optional<double>> values_to_store(const JudgeRules& rules) {
   return {rules.is_stochastic, rules.has_rare_faults, rules.most_seeds, rules.has_own_rule, rules.tests_margin};
 }
 
-// Before 0.10.0, the means of the first new seeds decided.
+// Before 0.10.0, the means of the first new seeds decided, so these rules allow no further seeds.
 std::optional<JudgeRules> old_rules_of_designs(std::uint64_t format) {
-  if (format >= 10) return std::nullopt;
+  constexpr std::uint64_t kFirstFormatWithJudge = 10;
+  if (format >= kFirstFormatWithJudge) return std::nullopt;
   return JudgeRules{.most_seeds = 0, .is_at_boundary = false};
 }
 
 // 0.1.0 ran only the grid.
 bool is_finished_grid(const ScaleStudy& study, std::span<const TrialRecord> records) {
+  if (has_limit_search(records)) return false;
   const auto is_trial = [&](const TrialRecord& record) { return record.trial < study.trial_count(); };
-  return !has_limit_search(records) &&
-         static_cast<std::uint64_t>(std::ranges::count_if(records, is_trial)) == study.grid_trials();
+  const auto recorded_trials = static_cast<std::uint64_t>(std::ranges::count_if(records, is_trial));
+  return recorded_trials == study.grid_trials();
 }
 
 bool predates_table_of_figures(const std::vector<NamedHash>& identity) {
@@ -108,20 +147,24 @@ bool predates_table_of_figures(const std::vector<NamedHash>& identity) {
 
 experiment::FigureTraits traits_by_name(std::string_view path) {
   using enum experiment::LostWork;
-  constexpr auto kSteady =
-      std::to_array<std::string_view>({"round_s", "per_round", "response_s", "latency_mean_s", "latency_median_s",
-                                       "overhead", "error_rate", "caught_share", "wrong_share", "reward_share",
-                                       "pay_share", "pay_against_honest", "honest_share", "validators_share"});
   const std::string_view name = path.substr(path.rfind('/') + 1);
   experiment::FigureTraits traits = traits_of(path);
-  if ((traits.kind == FigureKind::steady && std::ranges::count(kSteady, name) == 0) || name == "busy_forward" ||
-      name == "busy_back")
-    traits.kind = FigureKind::plain;
-  if (traits.lost_work == unknown)
-    traits.lost_work = name.ends_with("_s") || name.find("bytes") != std::string_view::npos ? flatters_run : no_gain;
-  if (traits.lost_work == until_target || name.starts_with("test_") || name == "train_loss" || name == "error_rate" ||
-      path.starts_with("scores/"))
-    traits.lost_work = counted;  // These lifted the rule of useful work, on either side of a limit.
+
+  // Take the steady state away from the figures that had none.
+  const bool is_newly_steady = traits.kind == FigureKind::steady && !was_steady_by_name(name);
+  if (is_newly_steady || name == "busy_forward" || name == "busy_back") traits.kind = FigureKind::plain;
+
+  // Guess from its name whether lost work flatters a figure of the user's.
+  if (traits.lost_work == unknown) {
+    const bool is_time_or_bytes = name.ends_with("_s") || name.find("bytes") != std::string_view::npos;
+    traits.lost_work = is_time_or_bytes ? flatters_run : no_gain;
+  }
+  // Mark qualities and totals until a target as `counted`. They lifted the rule of useful work, on either side of a
+  // limit.
+  const bool is_quality =
+      name.starts_with("test_") || name == "train_loss" || name == "error_rate" || path.starts_with("scores/");
+  if (is_quality || traits.lost_work == until_target) traits.lost_work = counted;
+
   traits.sizes_job = path == "speed_up" || path == "efficiency" || path == "parallel_efficiency";
   return traits;
 }

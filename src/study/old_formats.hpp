@@ -21,15 +21,17 @@ struct StoredRules : JudgeRules {
 };
 /// As Judge::decide(), but it asks only for the runs that the releases before 0.10.0 have made.
 [[nodiscard]] bool decide_as_old_judge(Judge& judge, CandidateSource& source, SeedRange seeds);
-/// A journal has only the runs that the judge of its release has asked for, so it is followed by those rules.
-/// \param stored the record that a plan of one field has of them since 0.9.0; may be null.
+/// Returns the rules of the release that wrote a plan's journal, which has only the runs that its judge asked for.
+/// \param stored the record that a plan of one field has of these rules since 0.9.0; may be null.
 [[nodiscard]] StoredRules stored_rules(const PlanConfig& plan, const TrialRecord* stored);
+/// Returns the values of that record.
 [[nodiscard]] std::vector<std::optional<double>> values_to_store(const JudgeRules& rules);
-/// The same for the plan of a sweep file whose journal has this format. Absent if today's rules apply.
+/// As stored_rules(), for the plan of a sweep file whose journal has this format. Absent if today's rules apply.
 [[nodiscard]] std::optional<JudgeRules> old_rules_of_designs(std::uint64_t format);
 
 /// Whether a journal with this identity is from before 0.12.0. Its search was then guided by traits_by_name().
 [[nodiscard]] bool predates_table_of_figures(const std::vector<NamedHash>& identity);
+/// Returns the traits that the releases before 0.12.0 derived from the name of a figure.
 [[nodiscard]] experiment::FigureTraits traits_by_name(std::string_view path);
 
 }  // namespace stakemine::study

@@ -9,35 +9,42 @@
 
 namespace stakemine::study {
 
-/// Null unless the config has a work, and its time is simulated.
+/// Returns the options of a user's own work. Null unless the config has such a work, and its time is simulated.
 [[nodiscard]] inline const tasks::OwnWorkTask::Options* simulated_work_of(const experiment::ExperimentConfig& config) {
-  const tasks::OwnWorkTask::Options* const own = tasks::own_work_of(config.task);
-  return own != nullptr && own->code != nullptr && config.runtime.clock == experiment::Clock::simulated ? own : nullptr;
+  const tasks::OwnWorkTask::Options* const work = tasks::own_work_of(config.task);
+  if (work == nullptr || work->code == nullptr) return nullptr;
+  const bool is_simulated = config.runtime.clock == experiment::Clock::simulated;
+  return is_simulated ? work : nullptr;
 }
 
 /// Whether "costs" has all that the times of the config's runs depend on.
 [[nodiscard]] inline bool costs_suffice(const experiment::ExperimentConfig& config) {
-  const tasks::OwnWorkTask::Options* const own = simulated_work_of(config);
-  return own != nullptr && own->costs && !experiment::stops_on_work_metric(config);
+  const tasks::OwnWorkTask::Options* const work = simulated_work_of(config);
+  return work != nullptr && work->costs && !experiment::stops_on_work_metric(config);
 }
 
-/// For a trial of which only the times are read.
+/// Lets a trial follow the "costs" of its work instead of computing it, if they suffice and it follows no outline yet.
+/// This is for a trial of which only the times are read.
 inline void skip_measured_work(experiment::ExperimentConfig& config) {
-  if (!costs_suffice(config) || tasks::own_work_of(config.task)->outline != nullptr) return;
-  config.task =
-      tasks::following(config.task, std::make_shared<tasks::WorkOutline>(*tasks::own_work_of(config.task), config.seed,
-                                                                         tasks::WorkOutline::Source::costs));
+  if (!costs_suffice(config)) return;
+  const tasks::OwnWorkTask::Options& work = *tasks::own_work_of(config.task);
+  if (work.outline != nullptr) return;
+  auto outline = std::make_shared<tasks::WorkOutline>(work, config.seed, tasks::WorkOutline::Source::costs);
+  config.task = tasks::following(config.task, std::move(outline));
 }
 
-/// What all searches of a study share. Without costs, it computes the work once. Null if there is no such work.
+/// Returns the outline that all searches of a study share. Without costs, it computes the work once. Null if there is
+/// no such work.
 [[nodiscard]] inline std::shared_ptr<tasks::WorkOutline> outline_of(const experiment::ExperimentConfig& base) {
   using Source = tasks::WorkOutline::Source;
-  const tasks::OwnWorkTask::Options* const own = simulated_work_of(base);
-  if (own == nullptr) return nullptr;
-  return std::make_shared<tasks::WorkOutline>(*own, base.seed, costs_suffice(base) ? Source::costs : Source::computing);
+  const tasks::OwnWorkTask::Options* const work = simulated_work_of(base);
+  if (work == nullptr) return nullptr;
+  const Source source = costs_suffice(base) ? Source::costs : Source::computing;
+  return std::make_shared<tasks::WorkOutline>(*work, base.seed, source);
 }
 
-/// For a trial that only tries a change of the network. \param outline from outline_of().
+/// Lets a trial follow an outline instead of computing its work. This is for a trial that only tries a change of the
+/// network. \param outline from outline_of().
 inline void skip_work(experiment::ExperimentConfig& config, const std::shared_ptr<tasks::WorkOutline>& outline) {
   if (outline != nullptr) config.task = tasks::following(config.task, outline);
 }
