@@ -28,7 +28,10 @@ namespace stakemine::study {
 namespace {
 
 using BatchClock = std::chrono::steady_clock;
-constexpr std::chrono::microseconds kShortestPause{20}, kLongestPause{1000};
+constexpr std::chrono::microseconds kShortestPause{20};
+constexpr std::chrono::microseconds kLongestPause{1000};
+// The index of a failure that belongs to no run. The failure of any run takes precedence over it.
+constexpr std::size_t kNoRunIndex = SIZE_MAX;
 
 void store_ended_run(const RunBatch& batch, const EndedRun& run) {
   Archive result{run.result};
@@ -36,28 +39,40 @@ void store_ended_run(const RunBatch& batch, const EndedRun& run) {
   result.finish();
 }
 
-// MPI can wait only by spinning. These pauses grow with the wait, so they lengthen it by a few percent at most.
+// Returns how long to sleep before the next poll, since MPI itself can wait only by spinning. The pauses grow with the
+// wait, so they lengthen it by a few percent at most.
 BatchClock::duration pause_of_wait(BatchClock::time_point began) {
   constexpr int kWaitPerPause = 16;
-  return std::clamp<BatchClock::duration>((BatchClock::now() - began) / kWaitPerPause, kShortestPause, kLongestPause);
+  const BatchClock::duration waited = BatchClock::now() - began;
+  return std::clamp<BatchClock::duration>(waited / kWaitPerPause, kShortestPause, kLongestPause);
 }
 
-void sleep_until_true(const std::function<bool()>& is_done) {
-  for (const auto began = BatchClock::now(); !is_done();) std::this_thread::sleep_for(pause_of_wait(began));
+// Polls for the next message of a rank. Throws Interrupted if a stop is requested before it arrives.
+std::string wait_for_rank_message(StudyRanks& ranks, std::size_t rank, const std::stop_token& stop) {
+  const auto began = BatchClock::now();
+  while (!stop.stop_requested()) {
+    std::optional<std::string> message = ranks.receive(rank);
+    if (message) return std::move(*message);
+    std::this_thread::sleep_for(pause_of_wait(began));
+  }
+  throw Interrupted{};
 }
 
-// A rank looks for messages less often while its cores have work.
-std::optional<EndedRun> next_ended_on_rank(RunThreads& own, BatchClock::time_point idle_since) {
-  return own.next_ended(own.is_idle() ? pause_of_wait(idle_since) : kLongestPause);
+// Waits briefly for a run of this rank to end, so that the caller can look for messages in between. A rank looks for
+// them less often while its cores have work.
+std::optional<EndedRun> next_ended_on_rank(RunThreads& local_runs, BatchClock::time_point idle_since) {
+  const BatchClock::duration patience = local_runs.is_idle() ? pause_of_wait(idle_since) : kLongestPause;
+  return local_runs.next_ended(patience);
 }
 
-RunThreads own_run_threads(const RunBatch& batch, const BatchLimits& limits, const StudyRanks* ranks) {
+// Returns the threads for the runs of this process. A rank gets at most an equal share of its machine's memory.
+RunThreads local_run_threads(const RunBatch& batch, const BatchLimits& limits, const StudyRanks* ranks) {
   if (ranks == nullptr) return {batch, limits.threads, limits.memory_bytes};
   const double share_bytes = ranks->machine().memory_bytes / static_cast<double>(ranks->count_on_machine());
   return {batch, limits.threads, std::min(limits.memory_bytes, share_bytes)};
 }
 
-RankResources own_resources(const BatchLimits& limits, const StudyRanks* ranks) {
+RankResources local_resources(const BatchLimits& limits, const StudyRanks* ranks) {
   if (ranks == nullptr) return {limits.threads, limits.memory_bytes};
   const StudyRanks::Machine machine = ranks->machine();
   return {limits.threads, limits.memory_bytes, machine.name, machine.memory_bytes};
@@ -72,12 +87,13 @@ class FirstRank {
         ranks_(ranks),
         rank_count_(ranks != nullptr ? ranks->count() : 1),
         queue_(needs_of_runs(0, batch.count), resources_of_ranks()),
-        own_(own_run_threads(batch, limits, ranks)) {}
+        local_runs_(local_run_threads(batch, limits, ranks)) {}
 
   void run() {
-    while (expects_results()) noting_failure(SIZE_MAX, [this] { serve(); });
+    while (expects_results()) noting_failure(kNoRunIndex, [this] { serve(); });
     if (failure_) std::rethrow_exception(failure_);
     if (stored_ < queue_.size()) throw Interrupted{};
+    // End the grants with an empty message, and then send all results to the other ranks.
     for (std::size_t rank = 1; rank < rank_count_; ++rank) ranks_->send(rank, "");
     copy_from_first_rank(ended_);
   }
@@ -89,41 +105,60 @@ class FirstRank {
     return needs;
   }
 
+  // Waits until each other rank has reported its resources, and checks that its batch has as many runs as this one.
   [[nodiscard]] std::vector<RankResources> resources_of_ranks() const {
-    std::vector<RankResources> resources{own_resources(limits_, ranks_)};
+    std::vector<RankResources> resources{local_resources(limits_, ranks_)};
     for (std::size_t rank = 1; rank < rank_count_; ++rank) {
-      std::optional<std::string> message;
-      sleep_until_true([&] { return limits_.stop.stop_requested() || (message = ranks_->receive(rank)).has_value(); });
-      if (!message) throw Interrupted{};
-      std::size_t count = 0;
-      if (!message->empty()) Archive{*message}(count, resources.emplace_back());
-      if (count != batch_.count)
+      const std::string message = wait_for_rank_message(*ranks_, rank, limits_.stop);
+      std::size_t run_count = 0;
+      if (!message.empty()) {
+        RankResources& of_rank = resources.emplace_back();
+        Archive{message}(run_count, of_rank);
+      }
+      if (run_count != batch_.count)
         throw UserError(fmt::format("rank {} asks for other runs than rank 0; give all ranks the same command", rank));
     }
     return resources;
   }
 
+  // One pass of the main loop: collects the results of the other ranks, hands out runs, and waits for a local run.
   void serve() {
-    for (std::size_t rank = 1; rank < rank_count_; ++rank) noting_failure(SIZE_MAX, [&] { collect_results(rank); });
+    for (std::size_t rank = 1; rank < rank_count_; ++rank) noting_failure(kNoRunIndex, [&] { collect_results(rank); });
     hand_out_runs();
-    if (has_given_up()) own_.drop_waiting_runs();
+    if (has_given_up()) local_runs_.drop_waiting_runs();
     if (!expects_results()) return;
-    std::optional<EndedRun> ended =
-        ranks_ != nullptr ? next_ended_on_rank(own_, last_stored_) : own_.next_ended(std::chrono::seconds{1});
+    std::optional<EndedRun> ended = wait_for_local_run();
     if (ended) noting_failure(ended->grant.index, [&] { store(0, std::move(*ended)); });
   }
 
-  void noting_failure(std::size_t index, const std::function<void()>& step) try { step(); } catch (...) {
-    if (!failure_ || index < failed_index_) {
-      failure_ = std::current_exception();
-      failed_index_ = index;
+  // A single process may wait longer than a rank, because it has no messages to look for.
+  [[nodiscard]] std::optional<EndedRun> wait_for_local_run() {
+    if (ranks_ == nullptr) return local_runs_.next_ended(std::chrono::seconds{1});
+    return next_ended_on_rank(local_runs_, last_stored_);
+  }
+
+  // Calls the step and catches its exception. Of several exceptions, that of the run with the lowest index is kept.
+  void noting_failure(std::size_t index, const std::function<void()>& step) {
+    try {
+      step();
+    } catch (...) {
+      if (!failure_ || index < failed_index_) {
+        failure_ = std::current_exception();
+        failed_index_ = index;
+      }
     }
   }
 
   [[nodiscard]] bool may_grow() const { return batch_.grow && ranks_ == nullptr; }
-  [[nodiscard]] bool expects_results() const { return !own_.is_idle() || (stored_ < queue_.size() && !has_given_up()); }
   [[nodiscard]] bool has_given_up() const { return failure_ || limits_.stop.stop_requested(); }
 
+  // After a stop or a failure, only the local runs are waited for.
+  [[nodiscard]] bool expects_results() const {
+    if (!local_runs_.is_idle()) return true;
+    return stored_ < queue_.size() && !has_given_up();
+  }
+
+  // Stores the results that have arrived from this rank, without waiting for further ones.
   void collect_results(std::size_t rank) {
     while (queue_.is_busy(rank)) {
       const std::optional<std::string> message = ranks_->receive(rank);
@@ -134,21 +169,27 @@ class FirstRank {
     }
   }
 
-  // The ranks take turns, so that a few runs spread over all of them.
+  // Grants runs until no rank has room for the next one. The ranks take turns, so that a few runs spread over all of
+  // them.
   void hand_out_runs() {
-    for (bool goes_on = !has_given_up(); std::exchange(goes_on, false);)
+    if (has_given_up()) return;
+    bool has_granted = true;
+    while (has_granted) {
+      has_granted = false;
       for (std::size_t rank = 0; rank < rank_count_; ++rank) {
         std::optional<RunGrant> grant = queue_.take(rank);
         if (!grant) continue;
         if (rank == 0) {
-          own_.add(*grant);
+          local_runs_.add(*grant);
         } else {
           ranks_->send(rank, packed(*grant));
         }
-        goes_on = true;
+        has_granted = true;
       }
+    }
   }
 
+  // Stores the result of a run that this rank has made, frees its resources, and lets the batch add further runs.
   void store(std::size_t rank, EndedRun ended) {
     if (ended.failure) std::rethrow_exception(ended.failure);
     store_ended_run(batch_, ended);
@@ -156,7 +197,9 @@ class FirstRank {
     queue_.end(rank, ended.grant);
     ++stored_;
     if (ranks_ != nullptr) ended_.push_back(std::move(ended));
-    if (may_grow() && !has_given_up()) queue_.add(needs_of_runs(queue_.size(), batch_.grow()));
+    if (!may_grow() || has_given_up()) return;
+    const std::size_t new_count = batch_.grow();
+    queue_.add(needs_of_runs(queue_.size(), new_count));
   }
 
   const RunBatch& batch_;
@@ -164,35 +207,45 @@ class FirstRank {
   StudyRanks* ranks_;  // may be null
   std::size_t rank_count_;
   RunQueue queue_;
-  RunThreads own_;
+  RunThreads local_runs_;
   BatchClock::time_point last_stored_ = BatchClock::now();
   std::vector<EndedRun> ended_;  // for the other ranks
-  std::size_t stored_ = 0, failed_index_ = 0;
+  std::size_t stored_ = 0;
+  std::size_t failed_index_ = 0;
   std::exception_ptr failure_;
 };
 
-void work_for_first_rank(const RunBatch& batch, const BatchLimits& limits, StudyRanks& ranks) {
-  std::size_t count = batch.count;
-  RankResources resources = own_resources(limits, &ranks);
-  ranks.send(0, packed(count, resources));
-
-  RunThreads own = own_run_threads(batch, limits, &ranks);
-  for (auto last_sent = BatchClock::now();;) {
+// Makes the runs that the first rank grants and sends back their results, until an empty message ends the grants.
+void make_granted_runs(RunThreads& local_runs, StudyRanks& ranks) {
+  auto last_sent = BatchClock::now();
+  while (true) {
     if (const std::optional<std::string> message = ranks.receive(0)) {
-      if (message->empty()) break;
+      if (message->empty()) return;
       RunGrant grant;
       Archive{*message}(grant);
-      own.add(grant);
-    } else if (std::optional<EndedRun> ended = next_ended_on_rank(own, last_sent)) {
-      if (ended->failure) std::rethrow_exception(ended->failure);
-      ranks.send(0, packed(*ended));
-      last_sent = BatchClock::now();
+      local_runs.add(grant);
+      continue;
     }
+    std::optional<EndedRun> ended = next_ended_on_rank(local_runs, last_sent);
+    if (!ended) continue;
+    if (ended->failure) std::rethrow_exception(ended->failure);
+    ranks.send(0, packed(*ended));
+    last_sent = BatchClock::now();
   }
+}
 
-  std::vector<EndedRun> all;
-  copy_from_first_rank(all);
-  for (const EndedRun& ended : all) store_ended_run(batch, ended);
+// The part of every other rank: it reports its resources, makes its runs, and then stores the results of all ranks.
+void work_for_first_rank(const RunBatch& batch, const BatchLimits& limits, StudyRanks& ranks) {
+  std::size_t run_count = batch.count;
+  RankResources resources = local_resources(limits, &ranks);
+  ranks.send(0, packed(run_count, resources));
+
+  RunThreads local_runs = local_run_threads(batch, limits, &ranks);
+  make_granted_runs(local_runs, ranks);
+
+  std::vector<EndedRun> all_runs;
+  copy_from_first_rank(all_runs);
+  for (const EndedRun& ended : all_runs) store_ended_run(batch, ended);
 }
 
 }  // namespace
@@ -201,6 +254,7 @@ bool run_batch(const RunBatch& batch, const BatchLimits& limits) try {
   if (batch.count == 0) return true;
   if (has_shared_queue()) return join_shared_queue(batch);
   if (!ranks_of_study().is_connected()) return false;
+
   const engine::WaitingCaller waiting;
   const BatchLimits allowed{engine::affordable_threads(limits.threads), limits.memory_bytes, limits.stop};
   if (ranks_of_study().is_first()) {
@@ -216,7 +270,8 @@ bool run_batch(const RunBatch& batch, const BatchLimits& limits) try {
 
 unsigned batch_threads(unsigned threads) {
   const StudyRanks* const ranks = StudyRanks::current();
-  return threads == 0 && ranks != nullptr ? ranks->cores() : engine::worker_count(threads);
+  if (threads == 0 && ranks != nullptr) return ranks->cores();
+  return engine::worker_count(threads);
 }
 
 std::size_t batch_width(unsigned threads) {

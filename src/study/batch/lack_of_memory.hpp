@@ -14,8 +14,8 @@ inline constexpr const char* kLacksMemoryFact = "/lacks_memory";
 /// Whether the run was refused or stopped for lack of memory. Its `failure` then has the details. Such a run says
 /// nothing about its config. Like every failed run, it is tried again when the study is resumed.
 [[nodiscard]] inline bool lacks_memory(const TrialRecord& record) {
-  return !record.failure.empty() &&
-         std::ranges::count(record.figures, kLacksMemoryFact, &experiment::KeyFigure::path) > 0;
+  if (record.failure.empty()) return false;
+  return std::ranges::count(record.figures, kLacksMemoryFact, &experiment::KeyFigure::path) > 0;
 }
 
 }  // namespace stakemine::study

@@ -44,19 +44,28 @@ class RunQueue {
 
  private:
   struct RankUse {
-    unsigned runs = 0, threads = 0;
+    unsigned runs = 0;
+    unsigned threads = 0;
   };
   struct MachineUse {
     std::size_t runs = 0;
     double memory_share = 0;
   };
-  [[nodiscard]] unsigned least_threads(std::size_t run, std::size_t rank) const;
+  /// The threads that the run must take on this rank: the same share of them as of the memory, or all if it is
+  /// isolated.
+  [[nodiscard]] unsigned min_threads(std::size_t run, std::size_t rank) const;
+  /// The run's share of the memory of the rank's machine. It is over 1 if the run must be alone there.
   [[nodiscard]] double share_of_machine(std::size_t run, std::size_t rank) const;
+  /// The threads of the rank that a run gets if it needs no more: an equal share, as far as they are idle.
+  [[nodiscard]] unsigned fair_threads(std::size_t rank) const;
+  /// Whether the rank can take a further run with so many threads.
+  [[nodiscard]] bool has_threads_for(std::size_t rank, unsigned threads) const;
 
   std::vector<RunNeeds> runs_;
   std::vector<RankResources> ranks_;
-  std::vector<std::size_t> order_;
-  std::size_t taken_ = 0, all_threads_ = 0;
+  std::vector<std::size_t> order_;  // the indices of the runs, in the order in which they start
+  std::size_t taken_ = 0;           // so many at the front of `order_` have been granted
+  std::size_t all_threads_ = 0;
   std::size_t open_runs_ = 0;  // those that had not ended when the last ones were added
   std::vector<RankUse> rank_use_;
   std::map<std::string, MachineUse> machine_use_;

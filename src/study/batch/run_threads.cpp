@@ -12,34 +12,50 @@
 namespace stakemine::study {
 
 std::optional<EndedRun> RunThreads::next_ended(std::chrono::nanoseconds patience) {
-  try {
-    for (; !waiting_.empty() && running_.size() < threads_; waiting_.pop_front()) start(waiting_.front());
-  } catch (const engine::OutOfThreads&) {  // The run can wait until another one has ended.
-    if (running_.empty()) throw;
-  }
+  start_waiting_runs();
+
+  const auto has_ended_run = [this] { return std::ranges::any_of(running_, &Worker::has_ended); };
   std::unique_lock lock{mutex_};
-  if (!run_ended_.wait_for(lock, patience, [this] { return std::ranges::any_of(running_, &Worker::has_ended); }))
-    return std::nullopt;
-  const auto ended = std::ranges::find_if(running_, &Worker::has_ended);
+  const bool has_ended_in_time = run_ended_.wait_for(lock, patience, has_ended_run);
+  if (!has_ended_in_time) return std::nullopt;
+  const auto worker = std::ranges::find_if(running_, &Worker::has_ended);
   lock.unlock();
-  EndedRun run = std::move(ended->run);
-  idle_.splice(idle_.begin(), running_, ended);
+
+  EndedRun run = std::move(worker->run);
+  idle_.splice(idle_.begin(), running_, worker);
   return run;
 }
 
+void RunThreads::start_waiting_runs() {
+  try {
+    while (!waiting_.empty() && running_.size() < threads_) {
+      start(waiting_.front());
+      waiting_.pop_front();
+    }
+  } catch (const engine::OutOfThreads&) {
+    // Leave the run in the queue until another one has ended. If none is running, waiting would not help.
+    if (running_.empty()) throw;
+  }
+}
+
 void RunThreads::start(const RunGrant& grant) {
+  // End the idle threads if their buffers would hold scarce memory, or if the run needs several threads.
   if (is_memory_scarce_ || grant.threads > 1) idle_.clear();
   if (idle_.empty()) idle_.emplace_front();
+
   Worker& worker = idle_.front();
   worker.run = {grant};
   worker.memory_bytes = batch_.needs(grant.index).memory_bytes;
   make_room_for(worker.memory_bytes);
+
   std::unique_lock lock{mutex_};
   worker.has_ended = false;
   lock.unlock();
-  if (threads_ == 1 && StudyRanks::current() == nullptr) {
+
+  const bool uses_callers_thread = threads_ == 1 && StudyRanks::current() == nullptr;
+  if (uses_callers_thread) {
     make(worker);
-  } else if (worker.thread.joinable()) {
+  } else if (worker.thread.joinable()) {  // The worker still has the thread of its last run.
     worker.has_next_run.notify_one();
   } else {
     worker.thread = engine::start_thread([this, &worker](const std::stop_token& stop) { serve(worker, stop); });
@@ -49,10 +65,12 @@ void RunThreads::start(const RunGrant& grant) {
 
 void RunThreads::serve(Worker& worker, const std::stop_token& stop) {
   const engine::DedicatedThread only_for_runs;
+  const auto has_run = [&] { return !worker.has_ended; };
   while (!stop.stop_requested()) {
     std::unique_lock lock{mutex_};
-    // A wait without a time limit needs a newer C++ library than that of Red Hat 9.
-    if (!worker.has_next_run.wait_for(lock, stop, std::chrono::hours{1}, [&] { return !worker.has_ended; })) continue;
+    // Wait for an hour at a time. A wait without a time limit needs a newer C++ library than that of Red Hat 9.
+    const bool has_got_run = worker.has_next_run.wait_for(lock, stop, std::chrono::hours{1}, has_run);
+    if (!has_got_run) continue;
     lock.unlock();
     make(worker);
   }
@@ -74,12 +92,22 @@ void RunThreads::make(Worker& worker) {
 }
 
 void RunThreads::make_room_for(double bytes) {
+  // All heaps together may keep this share of the memory. There are two for each thread, because oneTBB's threads have
+  // heaps too.
   constexpr double kKeptShare = 0.25;
-  const double bytes_of_heap = kKeptShare * memory_bytes_ / (2 * threads_);  // oneTBB's threads have heaps too.
-  if (bytes > bytes_of_heap && !std::exchange(is_memory_scarce_, true)) platform::limit_kept_memory(bytes_of_heap);
+  const double bytes_per_heap = kKeptShare * memory_bytes_ / (2 * threads_);
+
+  // Memory counts as scarce from the first run that needs more than a heap may keep.
+  if (!is_memory_scarce_ && bytes > bytes_per_heap) {
+    is_memory_scarce_ = true;
+    platform::limit_kept_memory(bytes_per_heap);
+  }
   if (!is_memory_scarce_) return;
-  for (const Worker& other : running_) bytes += other.memory_bytes;
-  if (platform::resident_memory_bytes().value_or(0) + bytes > memory_bytes_) platform::release_freed_memory();
+
+  double needed_bytes = bytes;
+  for (const Worker& other : running_) needed_bytes += other.memory_bytes;
+  const double resident_bytes = platform::resident_memory_bytes().value_or(0);
+  if (resident_bytes + needed_bytes > memory_bytes_) platform::release_freed_memory();
 }
 
 }  // namespace stakemine::study

@@ -53,9 +53,14 @@ class RunThreads {
     std::condition_variable_any has_next_run{};
     std::jthread thread{};
   };
+  void start_waiting_runs();
+  /// Gives the run to an idle worker, or to a new one.
   void start(const RunGrant& grant);
+  /// The loop of a worker's thread: makes each run that the worker is given, until the thread is stopped.
   void serve(Worker& worker, const std::stop_token& stop);
+  /// Makes the worker's run, keeps its result or its exception, and reports that it has ended.
   void make(Worker& worker);
+  /// Returns freed memory to the system if a further run of this size could exceed the limit.
   void make_room_for(double bytes);
 
   const RunBatch& batch_;
@@ -65,7 +70,9 @@ class RunThreads {
   std::deque<RunGrant> waiting_;
   std::mutex mutex_;  // guards Worker::has_ended
   std::condition_variable run_ended_;
-  std::list<Worker> running_, idle_;  // are declared last, because their threads use the other members
+  // The workers are declared last, because their threads use the other members.
+  std::list<Worker> running_;
+  std::list<Worker> idle_;
 };
 
 }  // namespace stakemine::study

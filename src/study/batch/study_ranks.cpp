@@ -23,7 +23,9 @@ StudyRanks*& StudyRanks::current() {
 }
 
 Ranks& ranks_of_study() {
-  return StudyRanks::current() != nullptr ? *StudyRanks::current() : Ranks::single();
+  StudyRanks* const ranks = StudyRanks::current();
+  if (ranks == nullptr) return Ranks::single();
+  return *ranks;
 }
 
 void copy_journal_from_first_rank(Journal& journal) {

@@ -39,6 +39,7 @@ class StudyRanks : public Ranks {
 /// StudyRanks::current(), or else this process alone.
 [[nodiscard]] Ranks& ranks_of_study();
 
+/// Serializes the parts into one message.
 template <class... Parts>
 [[nodiscard]] std::string packed(Parts&... parts) {
   Archive archive;

@@ -11,57 +11,74 @@
 #include <mutex>
 #include <new>
 #include <optional>
+#include <utility>
 
 namespace stakemine::study {
 namespace {
 
+// Schedules the parts of a search as fibers, and collects the runs of all their batches in one queue.
 class SharedQueue {
  public:
-  // Null outside the parts, so that a run may make a study of its own.
+  // The queue of the part that is awake. It is null outside the parts, so that a run may make a study of its own.
   static SharedQueue*& current() {
     thread_local SharedQueue* of_thread = nullptr;
     return of_thread;
   }
 
+  // Starts the search as the first part. Then wakes the parts and makes their runs in turn, until all parts have ended.
   void serve(const BatchLimits& limits, const std::function<void()>& search, const BatchRunner& runner) {
-    if (!start(search, std::nullopt)) {
+    const bool has_fiber = start(search, std::nullopt);
+    if (!has_fiber) {
       search();
       return;
     }
-    for (wake_parts(); !parts_.empty(); wake_parts()) {
+    const auto make_queued_runs = [&] {
+      const bool is_complete = runner(as_batch(), limits);
+      is_stopped_ = !is_complete;
+    };
+    wake_parts();
+    while (!parts_.empty()) {
       const bool can_go_on = !is_stopped_ && (failure_ || !runs_.empty());
       STAKEMINE_ASSERT(can_go_on, "parts wait only for runs and for each other");
-      if (!failure_) noting_failure([&] { is_stopped_ = !runner(as_batch(), limits); });
-      // Only now may a part give up its batch, because no run uses it any longer.
+      if (!failure_) noting_failure(make_queued_runs);
+      // Stop after a failure, but only here. A stopped part destroys its batch, so no run may still use that.
       if (failure_) is_stopped_ = true;
       runs_.clear();
+      wake_parts();
     }
     rethrow_failure();
   }
 
+  // Starts a part for each body, and sleeps until all of these have ended.
   void fork_and_join(const std::vector<std::function<void()>>& bodies) {
-    std::size_t open = bodies.size();
+    std::size_t open_parts = bodies.size();
     for (std::size_t index = 0; index < bodies.size(); ++index) {
       const auto body = [&, index] {
         noting_failure(bodies[index]);
-        --open;
+        --open_parts;
       };
-      if (!start(body, awake_->priority.value_or(index))) body();
+      // An outermost part has its index as its priority. An inner part inherits the priority of its parent.
+      const std::size_t priority = awake_->priority.value_or(index);
+      const bool has_fiber = start(body, priority);
+      if (!has_fiber) body();
     }
-    sleep_until([&] { return open == 0; });
+    sleep_until([&] { return open_parts == 0; });
     rethrow_failure();
   }
 
+  // Queues the runs of the batch, and sleeps until their results are stored. Returns false if the queue stops first.
   bool join(const RunBatch& batch) {
     if (is_stopped_) return false;
-    std::size_t open = batch.count;
+    std::size_t open_runs = batch.count;
+    const std::size_t priority = awake_->priority.value_or(0);
     for (std::size_t index = 0; index < batch.count; ++index) {
       const std::scoped_lock lock{mutex_};
-      runs_.push_back({&batch, index, awake_->priority.value_or(0), &open});
+      runs_.push_back({.batch = &batch, .index = index, .priority = priority, .open_runs = &open_runs});
     }
-    return wait([&] { return open == 0; });
+    return wait([&] { return open_runs == 0; });
   }
 
+  // Sleeps until the condition holds or the queue stops. Returns whether the condition holds.
   bool wait(const std::function<bool()>& condition) {
     sleep_until([&] { return is_stopped_ || condition(); });
     return condition();
@@ -76,39 +93,46 @@ class SharedQueue {
 
   struct QueuedRun {
     const RunBatch* batch = nullptr;
-    std::size_t index = 0, priority = 0;
-    std::size_t* open = nullptr;  // counts the runs of that batch
+    std::size_t index = 0;  // in that batch
+    std::size_t priority = 0;
+    std::size_t* open_runs = nullptr;  // counts the runs of that batch whose results are not stored yet
   };
 
-  // Returns false if there is no room for a further stack. The caller then does the work itself.
+  // Adds a part, which begins in wake_parts(). Returns false if there is no room for a further stack. The caller then
+  // does the work itself.
   bool start(const auto& body, std::optional<std::size_t> priority) {
     constexpr std::size_t kMostParts = 256;
     if (parts_.size() >= kMostParts) return false;
     try {
-      parts_.push_back({priority, std::make_unique<platform::Fiber>([this, body] { noting_failure(body); })});
+      auto fiber = std::make_unique<platform::Fiber>([this, body] { noting_failure(body); });
+      parts_.push_back({priority, std::move(fiber)});
     } catch (const std::bad_alloc&) {
       return false;
     }
     return true;
   }
 
+  // Suspends the part that is awake, unless the condition holds already. wake_parts() resumes it once it does.
   void sleep_until(const std::function<bool()>& condition) {
     if (condition()) return;
     awake_->may_wake = condition;
     awake_->fiber->suspend();
   }
 
-  // Returns when all parts sleep or have ended.
+  // Resumes the parts whose conditions hold, one at a time. Returns when all parts sleep or have ended.
   void wake_parts() {
-    for (auto part = parts_.begin(); part != parts_.end();) {
+    auto part = parts_.begin();
+    while (part != parts_.end()) {
       if (!part->may_wake()) {
         ++part;
         continue;
       }
       awake_ = &*part;
       current() = this;
-      if (!part->fiber->resume()) parts_.erase(part);
+      const bool has_ended = !part->fiber->resume();
+      if (has_ended) parts_.erase(part);
       current() = nullptr;
+      // Start over, because this part may have made the condition of an earlier one true.
       part = parts_.begin();
     }
   }
@@ -118,6 +142,8 @@ class SharedQueue {
     return runs_[index];
   }
 
+  // Presents the queue as one batch, which forwards each call to the batch of the run. After each result it wakes the
+  // parts, and grows by the runs that they add.
   [[nodiscard]] RunBatch as_batch() {
     RunBatch all;
     all.count = runs_.size();
@@ -129,12 +155,13 @@ class SharedQueue {
     };
     all.run = [this](const RunGrant& grant, Archive& result) {
       const QueuedRun run = run_at(grant.index);
-      run.batch->run({run.index, grant.threads, grant.is_alone}, result);
+      const RunGrant grant_in_batch{.index = run.index, .threads = grant.threads, .is_alone = grant.is_alone};
+      run.batch->run(grant_in_batch, result);
     };
     all.store = [this](std::size_t index, Archive& result) {
       const QueuedRun run = run_at(index);
       run.batch->store(run.index, result);
-      --*run.open;
+      --*run.open_runs;
     };
     all.grow = [this] {
       wake_parts();
@@ -144,6 +171,7 @@ class SharedQueue {
     return all;
   }
 
+  // Calls the step and catches its exception. Only the first exception of the search is kept.
   void noting_failure(const auto& step) {
     try {
       step();
@@ -183,7 +211,8 @@ void together(const std::vector<std::function<void()>>& parts) {
 }
 
 bool wait_for_other_parts(const std::function<bool()>& condition) {
-  return has_shared_queue() ? SharedQueue::current()->wait(condition) : condition();
+  if (!has_shared_queue()) return condition();
+  return SharedQueue::current()->wait(condition);
 }
 
 bool has_shared_queue() {

@@ -43,8 +43,12 @@ void for_each_together(auto&& elements, const auto& part) {
 
 /// The same for the elements of a vector or an array. Returns the results in their order.
 [[nodiscard]] auto map_together(auto&& elements, const auto& part) {
-  std::vector<decltype(part(*std::data(elements)))> results(std::size(elements));
-  for_each_together(elements, [&](auto& one) { results.begin()[&one - std::data(elements)] = part(one); });
+  using Result = decltype(part(*std::data(elements)));
+  std::vector<Result> results(std::size(elements));
+  for_each_together(elements, [&](auto& element) {
+    const auto index = static_cast<std::size_t>(&element - std::data(elements));
+    results[index] = part(element);
+  });
   return results;
 }
 
