@@ -12,7 +12,8 @@ namespace stakemine::study {
 
 experiment::ExperimentConfig with_overrides(experiment::ExperimentConfig base,
                                             const std::vector<config::Override>& overrides) {
-  base.aggregation.share_is_assumed = false;  // the resolved text states the share
+  // Treat the share as a stated one, because the resolved text states it.
+  base.aggregation.share_is_assumed = false;
   return experiment::edit_config(base, overrides);
 }
 
@@ -24,7 +25,8 @@ std::string text_of_changes(const std::vector<config::Override>& set) {
 }
 
 double with_digits(double number, std::uint64_t digits) {
-  return std::strtod(fmt::format("{:.{}g}", number, digits).c_str(), nullptr);
+  const std::string text = fmt::format("{:.{}g}", number, digits);
+  return std::strtod(text.c_str(), nullptr);
 }
 
 }  // namespace stakemine::study

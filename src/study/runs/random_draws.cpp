@@ -26,16 +26,18 @@ constexpr auto kMembersWithoutDraws = std::to_array<std::string_view>(
      "sign",       "cast",   "stake",         "power",          "capped",      "equal",    "collateral", "mean",
      "work",       "weight", "nominal_speed", "measured_speed", "capped_share"});
 
-// Looks at each member of a family that a config names, and at the scatter of "by_stake".
+// Receives a config as a JSON writer does, but writes nothing. It notes whether the config names a member of a family
+// that may draw random numbers, a user's own rule, or Python code. A scatter of "by_stake" also counts as random.
 class RandomMemberFinder final : public config::JsonWriter {
  public:
   explicit RandomMemberFinder(std::string_view allocation_rule) : allocation_rule_(allocation_rule) {}
-  [[nodiscard]] bool has_found() const { return has_found_; }
+  [[nodiscard]] bool has_random_member() const { return has_random_member_; }
   [[nodiscard]] bool has_own_rule() const { return has_own_rule_; }
   [[nodiscard]] bool has_python() const { return has_python_; }
 
   void choice(const config::ChosenMember& chosen) override {
-    if (chosen.family != &tasks::Task::family() && !chosen.member->is_built_in) has_own_rule_ = true;
+    const bool is_task = chosen.family == &tasks::Task::family();
+    if (!is_task && !chosen.member->is_built_in) has_own_rule_ = true;
   }
   void key(std::string_view name) override {
     is_at_type_ = name == "type";
@@ -43,8 +45,9 @@ class RandomMemberFinder final : public config::JsonWriter {
   }
   void string(std::string_view name) override {
     if (name.ends_with(config::kPythonMark)) has_python_ = true;
-    if (is_at_type_ && name != allocation_rule_ && std::ranges::count(kMembersWithoutDraws, name) == 0)
-      has_found_ = true;
+    if (!is_at_type_ || name == allocation_rule_) return;
+    const bool may_draw = std::ranges::count(kMembersWithoutDraws, name) == 0;
+    if (may_draw) has_random_member_ = true;
   }
   void begin_object() override {}
   void end_object() override {}
@@ -54,61 +57,86 @@ class RandomMemberFinder final : public config::JsonWriter {
   void boolean(bool /*value*/) override {}
   void integer(std::int64_t value) override { number(static_cast<double>(value)); }
   void unsigned_integer(std::uint64_t value) override { number(static_cast<double>(value)); }
-  void number(double value) override { has_found_ = has_found_ || (is_at_scatter_ && value > 0); }
+  void number(double value) override {
+    if (is_at_scatter_ && value > 0) has_random_member_ = true;
+  }
 
  private:
   std::string_view allocation_rule_;
-  bool is_at_type_ = false, is_at_scatter_ = false, has_found_ = false, has_own_rule_ = false, has_python_ = false;
+  bool is_at_type_ = false;     // whether the last key was "type"
+  bool is_at_scatter_ = false;  // whether it was "sigma"
+  bool has_random_member_ = false;
+  bool has_own_rule_ = false;
+  bool has_python_ = false;
 };
 
+// Whether a fault strikes by chance. Loss, duplicates and churn are certain at a rate of 0 or 1. Any reordering is
+// random.
 bool draws_faults(const network::FaultsConfig& faults) {
   const auto is_uncertain = [](double rate) { return rate > 0 && rate < 1; };
   const auto strikes_by_chance = [&](const auto& fault) {
     return is_uncertain(fault.rate) || std::ranges::any_of(fault.windows, is_uncertain, &network::FaultWindow::rate);
   };
-  return strikes_by_chance(faults.loss) || strikes_by_chance(faults.duplicates) || faults.reordering.rate > 0 ||
-         !faults.reordering.windows.empty() ||
-         std::ranges::any_of(faults.churn, is_uncertain, &network::ChurnConfig::share);
+  if (strikes_by_chance(faults.loss) || strikes_by_chance(faults.duplicates)) return true;
+  if (faults.reordering.rate > 0 || !faults.reordering.windows.empty()) return true;
+  return std::ranges::any_of(faults.churn, is_uncertain, &network::ChurnConfig::share);
 }
 
-// These protocols choose by lot among equal stakes or simultaneous arrivals.
+// Whether the protocol chooses by lot among equal stakes or simultaneous arrivals.
 bool draws_among_ties(const protocol::ProtocolConfig& protocol) {
   return protocol.is_asynchronous() || protocol.quorum || protocol.over_provisioning > 0 ||
          protocol.replication.copies > 1 || protocol.reassign > 0 || protocol.dispatch;
 }
 
+// Whether the weights by which the shards are divided stay the same in all rounds.
 bool keeps_weights(const experiment::ExperimentConfig& config) {
-  const incentive::IncentivesConfig& pay = config.incentives;
-  return !pay.compound && !pay.slashing && pay.withdrawals.empty() && config.faults.churn.empty() &&
-         config.allocation_or_default().speed_source() != stake::SpeedSource::measured;
+  const incentive::IncentivesConfig& incentives = config.incentives;
+  const bool changes_stakes = incentives.compound || incentives.slashing || !incentives.withdrawals.empty();
+  if (changes_stakes || !config.faults.churn.empty()) return false;
+  return config.allocation_or_default().speed_source() != stake::SpeedSource::measured;
 }
 
-// Returns the shards that the coordinator divides in a round; 0 if the miners hold the data.
+// Returns the shards that the coordinator divides in a round; 0 if the miners hold the data. The task must be
+// "synthetic" or "timing".
 std::uint64_t divided_shards(const experiment::ExperimentConfig& config) {
   if (const auto* const task = config.task.options_as<tasks::SyntheticTask::Options>())
     return tasks::shards_of(*task, config.miner_count());
   return config.task.options_as<tasks::TimingTask::Options>()->shards.value_or(0);
 }
 
-// A random rule of allocation has nothing to draw if each miner's quota is a whole number of shards.
+// Whether each miner's quota is known to be a whole number of shards. A random rule of allocation then has nothing to
+// draw.
 bool has_whole_quotas(const experiment::ExperimentConfig& config, double shards) {
+  // The quotas are known only if the weights are equal or the plain stakes, and never change.
   const stake::AllocationConfig allocation = config.allocation_or_default();
   const bool by_stake = allocation.weighting.is<stake::StakeWeighting>();
-  if ((!by_stake && !allocation.weighting.is<stake::EqualWeighting>()) ||
-      allocation.speed != stake::SpeedSource::none || !keeps_weights(config) || !config.incentives.delegation.empty())
-    return false;
-  const auto weight_of = [&](const experiment::MinerGroup& group) -> double {
+  if (!by_stake && !allocation.weighting.is<stake::EqualWeighting>()) return false;
+  if (allocation.speed != stake::SpeedSource::none) return false;
+  if (!keeps_weights(config) || !config.incentives.delegation.empty()) return false;
+
+  const auto weight_of_miner = [&](const experiment::MinerGroup& group) -> double {
     if (!by_stake) return 1;
     const config::Quantity stake = group.stake.value_or(1.0);
-    return stake.is_constant() ? stake.constant() / static_cast<double>(group.identities) : NAN;
+    if (!stake.is_constant()) return NAN;  // No quota is then a whole number.
+    return stake.constant() / static_cast<double>(group.identities);
   };
-  double total = 0;
+  double total_weight = 0;
   for (const experiment::MinerGroup& group : config.miners)
-    total += static_cast<double>(group.nodes()) * weight_of(group);
-  return std::ranges::all_of(config.miners, [&](const experiment::MinerGroup& group) {
-    const double quota = shards * weight_of(group) / total;
+    total_weight += static_cast<double>(group.nodes()) * weight_of_miner(group);
+
+  const auto has_whole_quota = [&](const experiment::MinerGroup& group) {
+    const double quota = shards * weight_of_miner(group) / total_weight;
     return quota == std::floor(quota);
-  });
+  };
+  return std::ranges::all_of(config.miners, has_whole_quota);
+}
+
+// Whether the task's shards may differ in work, size or time. The miners get such shards in a random order.
+bool draws_unequal_shards(const experiment::ExperimentConfig& config) {
+  const auto* const task = config.task.options_as<tasks::SyntheticTask::Options>();
+  if (task == nullptr) return false;
+  if (task->work_distribution || task->size_distribution) return true;
+  return task->shard_time_s && !task->shard_time_s->is_constant();
 }
 
 }  // namespace
@@ -127,30 +155,36 @@ bool has_users_code(const experiment::ExperimentConfig& config) {
 
 bool has_random_draws(const experiment::ExperimentConfig& config) {
   const stake::AllocationConfig allocation = config.allocation_or_default();
-  const auto takes_random_rows = [](const experiment::MinerGroup& group) { return group.rows.first_place.has_value(); };
+
+  // Look for features that count as random by themselves.
   const bool is_known_task = config.task.is<tasks::SyntheticTask>() || config.task.is<tasks::TimingTask>();
-  if (!is_known_task || config.runtime.clock == experiment::Clock::wall || config.privacy ||
-      !config.validators.empty() || draws_faults(config.faults) ||
-      std::ranges::any_of(config.miners, takes_random_rows))
-    return true;
+  if (!is_known_task) return true;
+  if (config.runtime.clock == experiment::Clock::wall) return true;
+  if (config.privacy || !config.validators.empty()) return true;
+  if (draws_faults(config.faults)) return true;
+  const auto takes_random_rows = [](const experiment::MinerGroup& group) { return group.rows.first_place.has_value(); };
+  if (std::ranges::any_of(config.miners, takes_random_rows)) return true;
+
+  // Look at each member of a family that the config names, except for the rule of allocation.
   RandomMemberFinder members{allocation.rule.name()};
   experiment::write_config(config, members);
-  if (members.has_found() || members.has_own_rule() || members.has_python()) return true;
+  if (members.has_random_member() || members.has_own_rule() || members.has_python()) return true;
 
-  const auto* const task = config.task.options_as<tasks::SyntheticTask::Options>();
-  if (task != nullptr && (task->work_distribution || task->size_distribution ||
-                          (task->shard_time_s && !task->shard_time_s->is_constant())))
-    return true;  // Miners get unequal shards in a random order.
-  if (draws_among_ties(config.protocol)) return true;
+  // Look at how the shards are assigned.
+  if (draws_unequal_shards(config) || draws_among_ties(config.protocol)) return true;
   const auto shards = static_cast<double>(divided_shards(config));
-  return shards > 0 && allocation.rule.make()->is_random() && !has_whole_quotas(config, shards);
+  const bool has_random_allocation = shards > 0 && allocation.rule.make()->is_random();
+  return has_random_allocation && !has_whole_quotas(config, shards);
 }
 
-// The first round of the task "timing", of TCP and of miners with their own clocks may differ from the later ones.
 bool has_alike_rounds(const experiment::ExperimentConfig& config) {
-  return config.task.is<tasks::SyntheticTask>() && !config.faults.any() && keeps_weights(config) &&
-         !config.exchange.has_own_clocks() && !config.exchange.compresses_downloads() &&
-         config.network.make()->tcp() == nullptr && !has_random_draws(config);
+  // Rule out what can make rounds differ. The first round of the task "timing", of TCP and of miners with their own
+  // clocks may differ from the later ones.
+  if (!config.task.is<tasks::SyntheticTask>()) return false;
+  if (config.faults.any() || !keeps_weights(config)) return false;
+  if (config.exchange.has_own_clocks() || config.exchange.compresses_downloads()) return false;
+  const bool uses_tcp = config.network.make()->tcp() != nullptr;
+  return !uses_tcp && !has_random_draws(config);
 }
 
 }  // namespace stakemine::study

@@ -11,27 +11,36 @@
 namespace stakemine::study {
 namespace {
 
-// Their slash keeps these names apart from those of users' figures.
-constexpr const char *kDrawsFact = "/random_draws", *kRiskFact = "/assignments_at_risk";
+// The names of the facts begin with a slash, which keeps them apart from those of users' figures.
+constexpr const char* kDrawsFact = "/random_draws";
+constexpr const char* kRiskFact = "/assignments_at_risk";
 constexpr const char* kQuorumFact = "/quorum_count";
 constexpr const char* kStruckFact = "/struck";  // The pointer of a fault follows it.
 
-// 0.9.0 had one flag for all faults, and 0.10.0 one for each kind.
+// Reads RunFacts::unobserved_faults from an older journal. 0.10.0 stored one flag for each kind of fault, and 0.9.0 one
+// for all faults.
 std::optional<std::uint64_t> old_unobserved_faults(std::span<const experiment::KeyFigure> facts) {
-  constexpr double kEscaped = 2;
-  if (const auto kinds = std::ranges::find(facts, "/spared_faults", &experiment::KeyFigure::path); kinds != facts.end())
-    return static_cast<std::uint64_t>(std::lround(kinds->value));
-  const auto found = std::ranges::find(facts, "/chance_faults", &experiment::KeyFigure::path);
-  return found == facts.end() ? std::nullopt : std::optional{found->value == kEscaped ? 1U : 0U};
+  constexpr double kNoFaultHasStruck = 2;
+  const std::optional<double> flags_of_kinds = named_value(facts, "/spared_faults");
+  if (flags_of_kinds) return static_cast<std::uint64_t>(std::lround(*flags_of_kinds));
+  const std::optional<double> flag_of_all = named_value(facts, "/chance_faults");
+  if (!flag_of_all) return std::nullopt;
+  return *flag_of_all == kNoFaultHasStruck ? 1U : 0U;
 }
 
+// Reads RunFacts::unobserved_faults: bit i is set if the i-th stored fault has not struck the run.
 std::optional<std::uint64_t> unobserved_faults_in(std::span<const experiment::KeyFigure> facts) {
   constexpr unsigned kLastBit = 63;  // All further faults share it.
   std::uint64_t bits = 0;
-  unsigned faults = 0;
-  for (const auto& [name, value] : facts)
-    if (name.starts_with(kStruckFact)) bits |= std::uint64_t{value == 0 ? 1U : 0U} << std::min(faults++, kLastBit);
-  return faults > 0 ? bits : old_unobserved_faults(facts);
+  unsigned fault_count = 0;
+  for (const auto& [name, value] : facts) {
+    if (!name.starts_with(kStruckFact)) continue;
+    const bool is_unobserved = value == 0;
+    if (is_unobserved) bits |= std::uint64_t{1} << std::min(fault_count, kLastBit);
+    ++fault_count;
+  }
+  if (fault_count == 0) return old_unobserved_faults(facts);
+  return bits;
 }
 
 }  // namespace
@@ -40,10 +49,15 @@ std::vector<experiment::KeyFigure> facts_to_store(const Trial& trial, const expe
                                                   const experiment::RunResult& result,
                                                   const network::FaultStrikes& strikes) {
   std::vector<experiment::KeyFigure> facts;
-  if (trial.repetition == 0 && config.protocol.quorum > 1.0) facts.push_back({kQuorumFact, *config.protocol.quorum});
+  const bool is_first_seed = trial.repetition == 0;
+  const bool is_quorum_a_count = config.protocol.quorum > 1.0;
+  if (is_first_seed && is_quorum_a_count) facts.push_back({kQuorumFact, *config.protocol.quorum});
+
+  // Look for random draws only if an estimate needs the answer: has_random_draws() is as slow as writing the config.
   const std::vector<experiment::ChanceFault> faults = experiment::chance_faults_of(config, strikes);
-  // has_random_draws() is as slow as writing the config, so it is called only if an estimate needs the answer.
-  if ((trial.repetition > 0 && !config.faults.any() && faults.empty()) || !has_random_draws(config)) return facts;
+  const bool is_answer_needed = is_first_seed || config.faults.any() || !faults.empty();
+  if (!is_answer_needed || !has_random_draws(config)) return facts;
+
   facts.push_back({kDrawsFact, 1});
   if (config.faults.any()) facts.push_back({kRiskFact, result.totals["participants"].sum.value()});
   for (const auto& [pointer, has_struck] : faults) facts.push_back({kStruckFact + pointer, has_struck ? 1.0 : 0.0});
@@ -58,7 +72,8 @@ RunFacts facts_in(std::span<const experiment::KeyFigure> stored_facts) {
 
 std::optional<double> named_value(std::span<const experiment::KeyFigure> figures, std::string_view name) {
   const auto found = std::ranges::find(figures, name, &experiment::KeyFigure::path);
-  return found == figures.end() ? std::nullopt : std::optional{found->value};
+  if (found == figures.end()) return std::nullopt;
+  return found->value;
 }
 
 bool has_ratings(std::span<const experiment::KeyFigure> key_figures) {

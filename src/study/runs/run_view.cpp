@@ -13,31 +13,45 @@ namespace {
 
 // A record ends with these values: the lost shares of regions, the useful flop and their rate, five further members of
 // RunWork, the number of the regions' values, and a marker. The journals of 0.6.0 have another marker, and no flop.
-constexpr double kWorkMark = -0x1.776f726cp+40, kMarkWithoutFlop = -0x1.776f726bp+40;
-constexpr std::size_t kValuesOfWork = 7, kValuesOfFlop = 2;
+constexpr double kWorkMark = -0x1.776f726cp+40;
+constexpr double kMarkWithoutFlop = -0x1.776f726bp+40;
+constexpr std::size_t kValuesOfWork = 7;  // the five members, the number and the marker
+constexpr std::size_t kValuesOfFlop = 2;
 
+// Returns how many values precede those of append_work(). These are all if the record has no valid values of work.
 std::size_t values_before_work(std::span<const std::optional<double>> values) {
-  if (values.empty() || (values.back() != kWorkMark && values.back() != kMarkWithoutFlop)) return values.size();
-  const std::size_t own = kValuesOfWork + (values.back() == kWorkMark ? kValuesOfFlop : 0);
-  if (values.size() < own) return values.size();
-  const std::size_t end = values.size() - own;
-  const double regional = values[values.size() - 2].value_or(-1);
-  return regional >= 0 && regional <= static_cast<double>(end) ? end - static_cast<std::size_t>(regional)
-                                                               : values.size();
+  if (values.empty()) return 0;
+  const bool has_flop = values.back() == kWorkMark;
+  const bool has_marker = has_flop || values.back() == kMarkWithoutFlop;
+  if (!has_marker) return values.size();
+
+  const std::size_t fixed_count = kValuesOfWork + (has_flop ? kValuesOfFlop : 0);
+  if (values.size() < fixed_count) return values.size();
+  const std::size_t regions_end = values.size() - fixed_count;
+
+  const double region_count = values[values.size() - 2].value_or(-1);
+  const bool is_count_valid = region_count >= 0 && region_count <= static_cast<double>(regions_end);
+  if (!is_count_valid) return values.size();
+  return regions_end - static_cast<std::size_t>(region_count);
 }
 
+// Reads the values that append_work() has written; absent if the record has none.
 std::optional<RunWork> work_in(std::span<const std::optional<double>> values,
                                std::span<const experiment::KeyFigure> key_figures) {
-  const auto all = values.subspan(values_before_work(values));
-  if (all.empty()) return std::nullopt;
-  const std::size_t of_flop = all.back() == kWorkMark ? kValuesOfFlop : 0;
-  const auto own = all.last(kValuesOfWork), regional = all.first(all.size() - kValuesOfWork - of_flop);
-  const auto flop = all.subspan(regional.size(), of_flop);
-  return RunWork{.useful = own[0].value_or(0),
-                 .assigned = own[1].value_or(0),
-                 .rounds = own[2].value_or(0),
-                 .lost_share = own[3].value_or(0),
-                 .is_decided_by_start = std::fmod(own[4].value_or(0), 2) == 1,  // 0.7.0 has more flags there.
+  const auto stored = values.subspan(values_before_work(values));
+  if (stored.empty()) return std::nullopt;
+  const std::size_t flop_count = stored.back() == kWorkMark ? kValuesOfFlop : 0;
+  const auto regional = stored.first(stored.size() - kValuesOfWork - flop_count);
+  const auto flop = stored.subspan(regional.size(), flop_count);
+  const auto members = stored.last(kValuesOfWork);
+  // Read only the lowest bit of the flags, because 0.7.0 stored further ones in the same value.
+  const double flags = members[4].value_or(0);
+  const bool has_lowest_flag = std::fmod(flags, 2) == 1;
+  return RunWork{.useful = members[0].value_or(0),
+                 .assigned = members[1].value_or(0),
+                 .rounds = members[2].value_or(0),
+                 .lost_share = members[3].value_or(0),
+                 .is_decided_by_start = has_lowest_flag,
                  .lost_in_region = {regional.begin(), regional.end()},
                  .useful_flop = flop.empty() ? 0 : flop[0].value_or(0),
                  .useful_flop_rate = flop.empty() ? 0 : flop[1].value_or(0),
@@ -45,22 +59,27 @@ std::optional<RunWork> work_in(std::span<const std::optional<double>> values,
                  .missed_ratings = named_value(key_figures, experiment::kMissedRatingsPath).value_or(0)};
 }
 
-std::size_t place_among(const std::vector<StoredMetric>& metrics, std::string_view path) {
-  return static_cast<std::size_t>(std::ranges::find(metrics, path, &StoredMetric::path) - metrics.begin());
+// Returns the number of metrics if none has this path.
+std::size_t index_of_stored_metric(const std::vector<StoredMetric>& metrics, std::string_view path) {
+  const auto found = std::ranges::find(metrics, path, &StoredMetric::path);
+  return static_cast<std::size_t>(found - metrics.begin());
 }
 
+// Reads the facts of a run, and adds its time: that of a round times the rounds, or of one round if `work` is absent.
 // \param run a TrialRecord or a RunView.
 RunFacts facts_with_time(const auto& run, const std::optional<RunWork>& work) {
   RunFacts facts = facts_in(run.figures);
-  if (const auto round_s = named_value(run.key_figures, "round_s")) facts.time_s = *round_s * (work ? work->rounds : 1);
+  const std::optional<double> round_s = named_value(run.key_figures, "round_s");
+  const double rounds = work ? work->rounds : 1;
+  if (round_s) facts.time_s = *round_s * rounds;
   return facts;
 }
 
 }  // namespace
 
 std::optional<double> RunView::figure(std::string_view path) const {
-  const std::size_t place = place_among(*metrics, path);
-  return place < values.size() ? values[place] : std::nullopt;
+  const std::size_t index = index_of_stored_metric(*metrics, path);
+  return index < values.size() ? values[index] : std::nullopt;
 }
 
 RecordLayout::RecordLayout(Kind kind, std::vector<std::string> paths, TraitsOf traits) : kind_(kind) {
@@ -71,7 +90,7 @@ RecordLayout::RecordLayout(Kind kind, std::vector<std::string> paths, TraitsOf t
 }
 
 std::size_t RecordLayout::place_of(std::string_view path) const {
-  return place_among(*metrics_, path);
+  return index_of_stored_metric(*metrics_, path);
 }
 
 RunView RecordLayout::view(const TrialRecord& record, std::uint64_t seed) const {
@@ -82,6 +101,7 @@ RunView RecordLayout::view(const TrialRecord& record, std::uint64_t seed) const 
               .key_figures = record.key_figures,
               .figures = record.figures,
               .notes = record.notes};
+  // Read what only this kind of study stores.
   switch (kind_) {
     case Kind::plan:
       return view(plan_run_of(record), seed);
@@ -100,32 +120,40 @@ RunView RecordLayout::view(const TrialRecord& record, std::uint64_t seed) const 
   }
   run.work = work_in(run.values, run.key_figures);
   run.facts = facts_with_time(run, run.work);
-  run.values.resize(metrics_->size());
+  run.values.resize(metrics_->size());  // Keep only the metrics.
   return run;
 }
 
 RunView RecordLayout::view(const PlanRun& run, std::uint64_t seed) const {
-  RunView found{.seed = seed,
-                .failure = run.failure,
-                .metrics = metrics_,
-                .values = run.further_figures,
-                .judgement = {.outcome = run.outcome, .lost_share = run.lost_share},
-                .work = work_in(run.further_figures, run.key_figures),
-                .key_figures = run.key_figures,
-                .figures = run.facts,
-                .notes = run.notes};
-  found.facts = facts_with_time(found, found.work);
-  StoredValues& values = found.values;
+  RunView decoded{.seed = seed,
+                  .failure = run.failure,
+                  .metrics = metrics_,
+                  .values = run.further_figures,
+                  .judgement = {.outcome = run.outcome, .lost_share = run.lost_share},
+                  .work = work_in(run.further_figures, run.key_figures),
+                  .key_figures = run.key_figures,
+                  .figures = run.facts,
+                  .notes = run.notes};
+  decoded.facts = facts_with_time(decoded, decoded.work);
+
+  // Drop the work and put the first figure in front. That leaves the figures of the conditions, and then the ending.
+  StoredValues& values = decoded.values;
   values.resize(values_before_work(values));
   values.insert(values.begin(), run.figure);
-  const std::size_t conditions = metrics_->size() - 2;
-  values.resize(conditions + 3);  // Older journals lack some of the three values of append_ending().
+
+  // Read the values of append_ending(). Older journals lack some of them.
+  constexpr std::size_t kAddedMetrics = 2;  // kStopFigure and "lost_share"
+  constexpr std::size_t kValuesOfEnding = 3;
+  const std::size_t conditions = metrics_->size() - kAddedMetrics;
+  values.resize(conditions + kValuesOfEnding);
   const bool misses_stop = values[conditions] == 1.0;
-  found.rounds_if_cut_off = values[conditions + 1].value_or(0);
-  found.has_stop = values[conditions + 2] == 1.0;
+  decoded.rounds_if_cut_off = values[conditions + 1].value_or(0);
+  decoded.has_stop = values[conditions + 2] == 1.0;
+
+  // Replace the ending by the two added metrics.
   values.resize(conditions);
   values.insert(values.end(), {misses_stop ? 0.0 : 1.0, run.lost_share});
-  return found;
+  return decoded;
 }
 
 RunFacts facts_of(const TrialRecord& record) {
@@ -148,7 +176,8 @@ PlanRun plan_run_of(const TrialRecord& record) {
 
 StoredJudgement judgement_of_sweep_run(const StoredValues& values, std::size_t metrics) {
   constexpr std::size_t kValuesOfJudgement = 4;
-  if (values.size() < metrics + kValuesOfJudgement) {  // The first two releases stored only the metrics.
+  if (values.size() < metrics + kValuesOfJudgement) {
+    // Infer the outcome from the first metric, because the first two releases stored only the metrics.
     const bool has_diverged = !values.empty() && std::isnan(values.front().value_or(0));
     return {has_diverged ? experiment::Outcome::diverged : experiment::Outcome::completed};
   }
@@ -156,6 +185,7 @@ StoredJudgement judgement_of_sweep_run(const StoredValues& values, std::size_t m
                             .measure = stored_measure(values[metrics + 1]),
                             .value = values[metrics + 2],
                             .guess_accuracy = values[metrics + 3]};
+  // The lost share and then the subjects may follow, up to the values of the work.
   const auto further = values.begin() + static_cast<std::ptrdiff_t>(metrics + kValuesOfJudgement);
   const auto end = values.begin() + static_cast<std::ptrdiff_t>(values_before_work(values));
   if (further < end) {
@@ -167,19 +197,23 @@ StoredJudgement judgement_of_sweep_run(const StoredValues& values, std::size_t m
 
 void append_work(const experiment::RunResult& result, std::span<const std::string> figures, StoredValues& values) {
   const experiment::Summary& summary = result.summary;
-  const std::size_t regional = summary.regions.empty() ? 0 : figures.size();
-  for (const std::string& path : figures.first(regional)) values.push_back(lost_in_region_of(path, summary));
+  const std::size_t region_values = summary.regions.empty() ? 0 : figures.size();
+  for (const std::string& path : figures.first(region_values)) values.push_back(lost_in_region_of(path, summary));
   const RunWork work = work_of(summary);
   values.insert(values.end(), {work.useful_flop, work.useful_flop_rate});
-  values.insert(values.end(), {work.useful, work.assigned, work.rounds, work.lost_share,
-                               is_decided_by_start(result) ? 1 : 0, static_cast<double>(regional), kWorkMark});
+  const double start_flag = is_decided_by_start(result) ? 1 : 0;
+  // End with the number of the regions' values and a marker, by which a reader finds where the work begins.
+  values.insert(values.end(), {work.useful, work.assigned, work.rounds, work.lost_share, start_flag,
+                               static_cast<double>(region_values), kWorkMark});
 }
 
 void append_ending(const experiment::Summary& run, StoredValues& values) {
-  const bool is_cut_off = !run.stop_when && run.failure.empty() && !experiment::has_all_rounds(run);
-  values.emplace_back(run.stop_when && !run.stop_when->reached ? 1.0 : 0.0);
+  const bool has_stop = run.stop_when.has_value();
+  const bool misses_stop = has_stop && !run.stop_when->reached;
+  const bool is_cut_off = !has_stop && run.failure.empty() && !experiment::has_all_rounds(run);
+  values.emplace_back(misses_stop ? 1.0 : 0.0);
   values.emplace_back(is_cut_off ? static_cast<double>(run.rounds_configured) : 0.0);
-  values.emplace_back(run.stop_when ? 1.0 : 0.0);
+  values.emplace_back(has_stop ? 1.0 : 0.0);
 }
 
 StoredValues with_outcome(RecordLayout::Kind kind, const experiment::Summary& run, StoredValues values) {

@@ -43,7 +43,8 @@ struct RunView {
   std::optional<RunWork> work{};  ///< absent for a failed run, and before 0.6.0
   RunFacts facts{};
   // These three are those of the TrialRecord.
-  std::vector<experiment::KeyFigure> key_figures{}, figures{};
+  std::vector<experiment::KeyFigure> key_figures{};
+  std::vector<experiment::KeyFigure> figures{};
   std::vector<experiment::RunNote> notes{};
   std::uint64_t row = 0;  ///< in the study's table, from 0
   // Only a plan of one field stores these two.
@@ -71,7 +72,7 @@ class RecordLayout {
   RecordLayout(Kind kind, std::vector<std::string> paths, TraitsOf traits = experiment::traits_of);
 
   [[nodiscard]] const std::vector<StoredMetric>& metrics() const { return *metrics_; }
-  /// The place of the first metric with this path; their number if there is none.
+  /// The index of the first metric with this path; the number of metrics if there is none.
   [[nodiscard]] std::size_t place_of(std::string_view path) const;
   [[nodiscard]] RunView view(const TrialRecord& record, std::uint64_t seed = 0) const;
   /// Requires Kind::plan.

@@ -16,7 +16,8 @@
 namespace stakemine::study {
 namespace {
 
-// A figure that only tables show needs no place here: ScaleStudy::figures() stores it by name.
+// The indices of the values in a record, after those of ScaleMeasure. A figure that only tables show needs no index:
+// ScaleStudy::figures() stores it by name.
 enum ProbeValue : std::size_t {
   kProbeOutcome = kScaleMeasures,
   kProbeTime,
@@ -51,17 +52,20 @@ enum ProbeValue : std::size_t {
   kProbeEnd
 };
 
-void append_target_values(const experiment::RunResult& result, const ScaleStudy& study,
-                          std::vector<std::optional<double>>& values) {
+// Sets the last value of the target's figure, and when the run reached the target. The study's target accuracy takes
+// precedence over the config's `stop_when`.
+void set_probe_target_values(const experiment::RunResult& result, const ScaleStudy& study,
+                             std::vector<std::optional<double>>& values) {
   const experiment::Summary& summary = result.summary;
   if (const std::optional<double> accuracy = study.options().target_accuracy) {
     values[kProbeTargetFigure] = summary.test_accuracy;
     const protocol::AccuracyRecord* const reached = result.totals.first_with_accuracy(*accuracy);
     if (reached == nullptr) return;
     values[kProbeTargetTime] = reached->virtual_time_s;
-    for (const experiment::RoundRecord& round : result.rounds)
-      if (round["virtual_time_s"] == reached->virtual_time_s)
-        values[kProbeTargetRounds] = static_cast<double>(round.round);
+    for (const experiment::RoundRecord& round : result.rounds) {
+      const bool ends_at_that_time = round["virtual_time_s"] == reached->virtual_time_s;
+      if (ends_at_that_time) values[kProbeTargetRounds] = static_cast<double>(round.round);
+    }
   } else if (summary.stop_when && target_of(study)) {
     values[kProbeTargetFigure] = summary.stop_when->value;
     values[kProbeTargetTime] = summary.stop_when->time_s.value_or(std::nullopt);
@@ -69,7 +73,35 @@ void append_target_values(const experiment::RunResult& result, const ScaleStudy&
   }
 }
 
+// Sets the mean time of a round for each kind of wait.
+void set_probe_wait_values(const experiment::WaitReport& waits, double rounds,
+                           std::vector<std::optional<double>>& values) {
+  values[kProbeRetries] = waits.retry_s / rounds;
+  values[kProbeFetch] = waits.fetch_s / rounds;
+  values[kProbeExchange] = waits.exchange_s / rounds;
+  // The rest follow each other in the order of kProbeWaitColumns.
+  std::size_t index = kProbeWaits;
+  for (const double time_s : waits.times_s) {
+    values[index] = time_s / rounds;
+    ++index;
+  }
+  values[index] = waits.absent_s / rounds;
+  values[index + 1] = waits.hub_s / rounds;
+}
+
+// Counts the changes of the model, the committed rounds and the ratings that arrived in time.
+double count_probe_decisions(const experiment::Summary& summary) {
+  double decisions = static_cast<double>(summary.rounds) - static_cast<double>(summary.rounds_without_update);
+  if (summary.quorum) decisions += static_cast<double>(summary.quorum->committed);
+  if (!summary.consensus) return decisions;
+  for (const experiment::ValidatorGroupReport& group : summary.consensus->groups)
+    decisions += group.ratings_arrived * static_cast<double>(group.count);
+  return decisions;
+}
+
+// Returns the index of the largest group in which no miner has a result; absent if there is none.
 std::optional<double> largest_idle_group(const experiment::MinerTable& miners) {
+  // Count the miners of each group, and then clear the counts of the groups that have worked.
   std::vector<std::uint64_t> sizes(miners.group_names.size());
   for (const std::uint32_t group : miners.group) ++sizes[group];
   for (std::size_t miner = 0; miner < miners.results.size(); ++miner)
@@ -79,32 +111,62 @@ std::optional<double> largest_idle_group(const experiment::MinerTable& miners) {
   return static_cast<double>(largest - sizes.begin());
 }
 
+// Maps the name of a column of scale.csv to the index of its value in a record.
+std::map<std::string_view, std::size_t> indices_of_scale_columns() {
+  std::map<std::string_view, std::size_t> indices{{"rounds", kProbeRounds},
+                                                  {"virtual_time_s", kProbeTime},
+                                                  {"time_to_target_s", kProbeTargetTime},
+                                                  {"rounds_to_target", kProbeTargetRounds},
+                                                  {"lost_share", kProbeLoss},
+                                                  {"useful_shards", kProbeUsefulShards},
+                                                  {"useful_flop", kProbeUsefulFlop},
+                                                  {"parallel_efficiency", kProbeEfficiency},
+                                                  {"step_time_s", kProbeStepTime},
+                                                  {"wait_retry_s", kProbeRetries},
+                                                  {"wait_fetch_s", kProbeFetch},
+                                                  {"wait_exchange_s", kProbeExchange},
+                                                  {"coordinator/utilisation", kProbeCoordinatorUse}};
+  for (std::size_t i = 0; i < kScaleMeasures; ++i) indices[scale_measure_names()[i]] = i;
+  for (std::size_t i = 0; i < kProbeWaitColumns.size(); ++i) indices[kProbeWaitColumns[i]] = kProbeWaits + i;
+  return indices;
+}
+
 }  // namespace
 
 std::optional<config::Condition> target_of(const ScaleStudy& study) {
   if (const std::optional<double> accuracy = study.options().target_accuracy)
     return config::Condition{.figure = "test_accuracy", .limit = *accuracy};
-  return experiment::is_target(study.base().stop_when.value_or("")) ? experiment::stop_condition(study.base())
-                                                                    : std::nullopt;
+  const bool stops_at_target = experiment::is_target(study.base().stop_when.value_or(""));
+  if (!stops_at_target) return std::nullopt;
+  return experiment::stop_condition(study.base());
 }
 
 std::optional<Probe> probe_of(const TrialRecord& record) {
   if (!record.failure.empty() || !has_probe_values(record)) return std::nullopt;
   std::vector<std::optional<double>> values = record.values;
-  values.resize(kProbeEnd);
-  const auto value = [&](std::size_t place) { return values[place].value_or(0); };
+  values.resize(kProbeEnd);  // The values that an older journal lacks are absent.
+  const auto value = [&](std::size_t index) { return values[index].value_or(0); };
+  const auto measure = [&](ScaleMeasure name) { return values[static_cast<std::size_t>(name)]; };
+
+  // Reduce the work to its committed share if the record lacks the rounds, as those of 0.6.0 and earlier do.
   const double committed_share = values[kProbeUseful].value_or(1);
+  const double useful_work = value(kProbeWork) * (values[kProbeRounds] ? 1 : committed_share);
+
+  // The loss is the missing share, plus the part of the rest that no rating has covered.
   const std::optional<double> lost_work_share = named_value(record.key_figures, "lost_work_share");
   const double missing_share = std::max(value(kProbeLoss), lost_work_share.value_or(0));
   const double missed_ratings = named_value(record.key_figures, experiment::kMissedRatingsPath).value_or(0);
-  const double loss = missed_ratings == 1 ? 1 : missing_share + (1 - missing_share) * missed_ratings;
-  const double hub_utilisation =
-      std::max({value(kProbeCoordinatorUse), value(static_cast<std::size_t>(ScaleMeasure::hub_utilisation_to_nodes)),
-                value(static_cast<std::size_t>(ScaleMeasure::hub_utilisation_to_hub))});
+  const double unrated_share = (1 - missing_share) * missed_ratings;
+  const double loss = missed_ratings == 1 ? 1 : missing_share + unrated_share;
+
+  const double to_nodes = measure(ScaleMeasure::hub_utilisation_to_nodes).value_or(0);
+  const double to_hub = measure(ScaleMeasure::hub_utilisation_to_hub).value_or(0);
+  const double hub_utilisation = std::max({value(kProbeCoordinatorUse), to_nodes, to_hub});
+
   return Probe{.outcome = stored_outcome(values[kProbeOutcome]),
                .time_s = value(kProbeTime),
-               .speed_up = values[static_cast<std::size_t>(ScaleMeasure::speed_up)],
-               .work = value(kProbeWork) * (values[kProbeRounds] ? 1 : committed_share),
+               .speed_up = measure(ScaleMeasure::speed_up),
+               .work = useful_work,
                .decisions = value(kProbeDecisions),
                .lost_share = value(kProbeLoss),
                .loss = loss,
@@ -115,8 +177,8 @@ std::optional<Probe> probe_of(const TrialRecord& record) {
                .is_decided_by_start = values[kProbeStart] == 1.0,
                .useful_share = (1 - loss) * committed_share,
                .useful_rate = values[kProbeRate],
-               .shards = value(static_cast<std::size_t>(ScaleMeasure::shards)),
-               .messages = value(static_cast<std::size_t>(ScaleMeasure::messages)),
+               .shards = measure(ScaleMeasure::shards).value_or(0),
+               .messages = measure(ScaleMeasure::messages).value_or(0),
                .pay_moved = values[kProbePayMoved],
                .has_untimed_messages = values[kProbeUntimed] == 1.0,
                .key_figures = record.key_figures,
@@ -129,7 +191,7 @@ std::optional<Probe> probe_of(const TrialRecord& record) {
                .shares_a_link = values[kProbeSharedLink] == 1.0,
                .waits_s = {values.begin() + kProbeWaits, values.begin() + kProbeEfficiency},
                .parallel_efficiency = values[kProbeEfficiency],
-               .participants = values[static_cast<std::size_t>(ScaleMeasure::participants)],
+               .participants = measure(ScaleMeasure::participants),
                .facts = facts_of(record),
                .lost_work_share = lost_work_share,
                .idle_group = values[kProbeIdleGroup],
@@ -141,51 +203,35 @@ std::optional<Probe> probe_of(const TrialRecord& record) {
 
 double Probe::wait_s(std::string_view column) const {
   const auto* const found = std::ranges::find(kProbeWaitColumns, column);
-  return waits_s.at(static_cast<std::size_t>(found - kProbeWaitColumns.begin())).value_or(0);
+  const auto index = static_cast<std::size_t>(found - kProbeWaitColumns.begin());
+  return waits_s.at(index).value_or(0);
 }
 
 std::optional<double> scale_figure(const TrialRecord& record, std::string_view name) {
-  static const std::map<std::string_view, std::size_t> kPlaces = [] {
-    std::map<std::string_view, std::size_t> places{{"rounds", kProbeRounds},
-                                                   {"virtual_time_s", kProbeTime},
-                                                   {"time_to_target_s", kProbeTargetTime},
-                                                   {"rounds_to_target", kProbeTargetRounds},
-                                                   {"lost_share", kProbeLoss},
-                                                   {"useful_shards", kProbeUsefulShards},
-                                                   {"useful_flop", kProbeUsefulFlop},
-                                                   {"parallel_efficiency", kProbeEfficiency},
-                                                   {"step_time_s", kProbeStepTime},
-                                                   {"wait_retry_s", kProbeRetries},
-                                                   {"wait_fetch_s", kProbeFetch},
-                                                   {"wait_exchange_s", kProbeExchange},
-                                                   {"coordinator/utilisation", kProbeCoordinatorUse}};
-    for (std::size_t i = 0; i < kScaleMeasures; ++i) places[scale_measure_names()[i]] = i;
-    for (std::size_t i = 0; i < kProbeWaitColumns.size(); ++i) places[kProbeWaitColumns[i]] = kProbeWaits + i;
-    return places;
-  }();
-  if (const auto place = kPlaces.find(name); place != kPlaces.end())
-    return place->second < record.values.size() ? record.values[place->second] : std::nullopt;
-  const std::optional<double> own = named_value(record.figures, name);
-  return own ? own : named_value(record.key_figures, name);
+  static const std::map<std::string_view, std::size_t> kIndices = indices_of_scale_columns();
+  if (const auto found = kIndices.find(name); found != kIndices.end()) {
+    const std::size_t index = found->second;
+    return index < record.values.size() ? record.values[index] : std::nullopt;
+  }
+  // All other figures are stored by name.
+  if (const std::optional<double> figure = named_value(record.figures, name)) return figure;
+  return named_value(record.key_figures, name);
 }
 
 void append_probe_values(const experiment::ExperimentConfig& config, const experiment::RunResult& result,
                          const ScaleStudy& study, std::vector<std::optional<double>>& values) {
   const experiment::Summary& summary = result.summary;
   const auto rounds = static_cast<double>(summary.rounds);
-  const double shards = experiment::ended_shards(summary) - result.totals["lost_shards"].sum.value();
-  double decisions = rounds - static_cast<double>(summary.rounds_without_update);
-  if (summary.quorum) decisions += static_cast<double>(summary.quorum->committed);
-  if (summary.consensus)
-    for (const experiment::ValidatorGroupReport& group : summary.consensus->groups)
-      decisions += group.ratings_arrived * static_cast<double>(group.count);
-  values.resize(kProbeEnd);
+  const double kept_shards = experiment::ended_shards(summary) - result.totals["lost_shards"].sum.value();
   const RunWork work = work_of(summary);
+  const double flop_or_shards = work.useful_flop > 0 ? work.useful_flop : work.useful;
   const experiment::Judgement judgement = experiment::judge(summary);
+
+  values.resize(kProbeEnd);
   values[kProbeOutcome] = static_cast<int>(judgement.outcome);
   values[kProbeTime] = summary.virtual_time_s;
-  values[kProbeWork] = (work.useful_flop > 0 ? work.useful_flop : work.useful) / rounds;
-  values[kProbeDecisions] = decisions;
+  values[kProbeWork] = flop_or_shards / rounds;
+  values[kProbeDecisions] = count_probe_decisions(summary);
   values[kProbeLoss] = experiment::lost_share(summary);
   values[kProbeRound] = experiment::round_s(summary);
   if (study.options().cost) values[kProbeCost] = study.options().cost(summary);
@@ -194,7 +240,7 @@ void append_probe_values(const experiment::ExperimentConfig& config, const exper
   values[kProbeStart] = is_decided_by_start(result) ? 1 : 0;
   values[kProbePayMoved] = experiment::moved_from_stake(result.miners, result.miners.reward);
   values[kProbeUntimed] = experiment::has_untimed_messages(summary) ? 1 : 0;
-  if (shards > 0) values[kProbeUseful] = work.useful / shards;
+  if (kept_shards > 0) values[kProbeUseful] = work.useful / kept_shards;
   if (summary.virtual_time_s > 0) values[kProbeRate] = work.useful / summary.virtual_time_s;
   values[kProbeRounds] = rounds;
   values[kProbeUsefulShards] = work.useful;
@@ -204,15 +250,9 @@ void append_probe_values(const experiment::ExperimentConfig& config, const exper
   values[kProbeStepTime] = summary.step_time_s;
   values[kProbeIdleGroup] = largest_idle_group(result.miners);
   values[kProbeRoundTrip] = longest_round_trip_s(config, result.miners);
-  append_target_values(result, study, values);
+  set_probe_target_values(result, study, values);
   if (summary.coordinator) values[kProbeCoordinatorUse] = summary.coordinator->utilisation;
-  if (!summary.waits) return;
-  values[kProbeRetries] = summary.waits->retry_s / rounds;
-  values[kProbeFetch] = summary.waits->fetch_s / rounds;
-  values[kProbeExchange] = summary.waits->exchange_s / rounds;
-  std::size_t place = kProbeWaits;
-  for (const double time_s : summary.waits->times_s) values[place++] = time_s / rounds;
-  for (const double time_s : {summary.waits->absent_s, summary.waits->hub_s}) values[place++] = time_s / rounds;
+  if (summary.waits) set_probe_wait_values(*summary.waits, rounds, values);
 }
 
 bool has_probe_values(const TrialRecord& record) {

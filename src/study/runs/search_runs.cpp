@@ -28,19 +28,22 @@ class SearchRuns::Batch final : public Study, public TrialObserver {
   [[nodiscard]] std::vector<std::optional<double>> measure(const Trial& trial,
                                                            const experiment::ExperimentConfig& config,
                                                            const experiment::RunResult& result) const override {
-    return runs_.simulator_.measure(requests_[trial.cell].runs[trial.repetition].trial, config, result);
+    const RunRequest::Run& run = requests_[trial.cell].runs[trial.repetition];
+    return runs_.simulator_.measure(run.trial, config, result);
   }
 
+  // Gives the record its number in the search and stores it. The record of a speculative run is only kept aside.
   void trial_finished(const TrialRecord& record, double share) override {
-    const RunRequest& request = requests_[trials_[record.trial].cell];
-    const RunRequest::Run& run = request.runs[trials_[record.trial].repetition];
+    const Trial& finished = trials_[record.trial];
+    const RunRequest& request = requests_[finished.cell];
+    const RunRequest::Run& run = request.runs[finished.repetition];
     TrialRecord numbered = record;
     numbered.trial = run.number;
-    if (!request.is_ahead) {
+    if (request.is_ahead) {
+      runs_.ahead_[run.number] = std::move(numbered);
+    } else {
       runs_.store(numbered, run.trial, share);
-      return;
     }
-    runs_.ahead_[run.number] = std::move(numbered);
   }
 
  private:
@@ -59,47 +62,63 @@ SearchRuns::SearchRuns(Simulator simulator) : simulator_(std::move(simulator)) {
 }
 
 bool SearchRuns::prepare(std::span<const RunRequest> requests, std::vector<CellEstimate> estimates) {
+  // List the runs that the search needs now. Those that were made ahead enter the journal at this point.
   std::vector<std::uint64_t> needed;
-  for (const RunRequest& request : requests)
+  for (const RunRequest& request : requests) {
+    if (request.is_ahead) continue;
     for (const auto& [number, trial] : request.runs) {
-      if (request.is_ahead) continue;
-      if (ahead_.contains(number)) store(ahead_.extract(number).mapped(), trial);
+      const auto made_ahead = ahead_.extract(number);
+      if (!made_ahead.empty()) store(made_ahead.mapped(), trial);
       needed.push_back(number);
     }
-  const auto has_all = [&] { return std::ranges::all_of(needed, [this](auto one) { return records_.contains(one); }); };
-  if (has_all() || is_stopped_ || simulator_.journal == nullptr) return has_all();
-  if (!simulate(requests, std::move(estimates)) || !wait_for_other_parts(has_all)) is_stopped_ = true;
+  }
+  const auto has_record = [this](std::uint64_t number) { return records_.contains(number); };
+  const auto has_all = [&] { return std::ranges::all_of(needed, has_record); };
+  if (has_all()) return true;
+  if (is_stopped_ || simulator_.journal == nullptr) return false;
+
+  // Make the missing runs, and then wait for those that other parts of the search have begun.
+  bool is_complete = simulate(requests, std::move(estimates));
+  if (is_complete) is_complete = wait_for_other_parts(has_all);
+  if (!is_complete) is_stopped_ = true;
   return !is_stopped_;
 }
 
 bool SearchRuns::simulate(std::span<const RunRequest> requests, std::vector<CellEstimate> estimates) {
   std::vector<Trial> missing;
-  std::vector<std::uint64_t> numbers;
-  for (std::size_t cell = 0; cell < requests.size(); ++cell)
-    for (std::size_t place = 0; place < requests[cell].runs.size(); ++place) {
-      const auto& [number, trial] = requests[cell].runs[place];
-      if (records_.contains(number) || !begun_.insert(number).second) continue;
-      missing.push_back({cell, place, trial.seed});
+  std::vector<std::uint64_t> numbers;  // [missing]
+  for (std::size_t cell = 0; cell < requests.size(); ++cell) {
+    for (std::size_t index = 0; index < requests[cell].runs.size(); ++index) {
+      const auto& [number, trial] = requests[cell].runs[index];
+      if (records_.contains(number) || begun_.contains(number)) continue;
+      begun_.insert(number);
+      missing.push_back({.cell = cell, .repetition = index, .seed = trial.seed});
       numbers.push_back(number);
     }
+  }
   if (missing.empty()) return true;
+
   Batch batch{*this, requests, std::move(missing)};
   StudyOptions options = simulator_.options;
   options.observer = &batch;
   options.part = {};
   if (std::ranges::all_of(requests, &RunRequest::may_fail)) options.failures = StudyOptions::Failures::record;
+
   if (estimates.empty()) {
+    // Estimate the cells only if their runs may take place at the same time.
     const bool may_overlap = has_shared_queue() || (numbers.size() > 1 && has_parallel_runs(options));
     estimates = may_overlap ? estimate_cells(batch) : std::vector<CellEstimate>(requests.size());
-    // These runs are not timed, so they need no warming up, which a short estimate would cause.
+    // Let each run count as one second. A short estimate would cause a warm-up run, which only timed runs need.
     for (CellEstimate& estimate : estimates) estimate.seconds = 1;
   }
   return run_search_step(batch, estimates, options, data_, {numbers, simulator_.estimates_tcp});
 }
 
 void SearchRuns::check(std::span<const RunRequest> requests, config::InputFiles& inputs) {
-  SearchRuns none{std::span<const TrialRecord>{}};
-  (void)check_cells(Batch{none, requests, {}}, &inputs);
+  // Present the requests as a study without trials, because only the configs of its cells are checked.
+  SearchRuns no_runs{std::span<const TrialRecord>{}};
+  const Batch cells{no_runs, requests, {}};
+  (void)check_cells(cells, &inputs);
 }
 
 const TrialRecord* SearchRuns::find(std::uint64_t number) const {
@@ -118,8 +137,8 @@ void SearchRuns::store(const TrialRecord& record, const Trial& trial, double sha
 }
 
 bool has_parallel_runs(const StudyOptions& options) {
-  return ranks_of_study().count() > 1 ||
-         (options.order != StudyOptions::Order::one_at_a_time && batch_threads(options.threads) > 1);
+  if (ranks_of_study().count() > 1) return true;
+  return options.order != StudyOptions::Order::one_at_a_time && batch_threads(options.threads) > 1;
 }
 
 }  // namespace stakemine::study

@@ -65,8 +65,9 @@ class SearchRuns {
   bool simulate(std::span<const RunRequest> requests, std::vector<CellEstimate> estimates);
 
   Simulator simulator_;
-  std::map<std::uint64_t, TrialRecord> records_, ahead_;
-  std::set<std::uint64_t> begun_;
+  std::map<std::uint64_t, TrialRecord> records_;
+  std::map<std::uint64_t, TrialRecord> ahead_;  // of speculative runs that the search has not asked for yet
+  std::set<std::uint64_t> begun_;               // the numbers of the runs that simulate() has started
   tasks::LoadedData data_;
   bool is_stopped_ = false;
 };

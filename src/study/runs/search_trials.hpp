@@ -18,13 +18,17 @@ namespace stakemine::study {
 /// The runs of a search are not known in advance, so the number of each is a hash of a text that describes it.
 /// is_search_trial() holds for it.
 [[nodiscard]] inline std::uint64_t search_trial_number(std::string_view description) {
-  return hash_text(description) >> 2U | std::uint64_t{1} << 62U;
+  constexpr std::uint64_t kSearchBit = std::uint64_t{1} << 62U;
+  const std::uint64_t hash_of_62_bits = hash_text(description) >> 2U;
+  return kSearchBit | hash_of_62_bits;
 }
 
 /// Reads a value of a journal as an enumerator. A value that is missing or out of range gives `last`.
 template <class Enum>
 [[nodiscard]] Enum stored_enumerator(std::optional<double> code, Enum last) {
-  return code && *code >= 0 && *code <= static_cast<int>(last) ? static_cast<Enum>(static_cast<int>(*code)) : last;
+  const bool is_valid = code && *code >= 0 && *code <= static_cast<int>(last);
+  if (!is_valid) return last;
+  return static_cast<Enum>(static_cast<int>(*code));
 }
 [[nodiscard]] inline experiment::Outcome stored_outcome(std::optional<double> code) {
   return stored_enumerator(code, experiment::Outcome::completed);
