@@ -13,24 +13,33 @@ namespace stakemine::study {
 namespace {
 
 constexpr double kNoPromise = -std::numeric_limits<double>::infinity();
-// The figures of a network have kinks, which a smooth model does not expect.
-constexpr double kDoubt = 1.5;
-// Beyond this distance from the mean, the plain formulas underflow, and those for the tails are exact enough.
+// Each predicted deviation is enlarged by this factor, because the figures of a network have kinks, which a smooth
+// model does not expect.
+constexpr double kDeviationInflation = 1.5;
+// Below this z-score, the plain formulas underflow, and those for the tails are exact enough.
 constexpr double kFarTail = -6;
 
 double log_normal_density(double z) {
   return -z * z / 2 - std::log(2 * std::numbers::pi) / 2;
 }
 
+// The logarithm of the probability that the figure is below the limit: log Φ(z).
 double log_chance_below(double limit, const Surrogate::Prediction& predicted) {
-  const double z = (limit - predicted.mean) / (kDoubt * predicted.deviation);
-  return z < kFarTail ? log_normal_density(z) - std::log(-z) : std::log(std::erfc(-z / std::numbers::sqrt2) / 2);
+  const double deviation = kDeviationInflation * predicted.deviation;
+  const double z = (limit - predicted.mean) / deviation;
+  if (z < kFarTail) return log_normal_density(z) - std::log(-z);  // Φ(z) ≈ φ(z) / −z
+  const double chance = std::erfc(-z / std::numbers::sqrt2) / 2;
+  return std::log(chance);
 }
 
+// The logarithm of the expected improvement on `best`, which is σ · (z · Φ(z) + φ(z)).
 double log_expected_gain(double best, const Surrogate::Prediction& predicted) {
-  const double deviation = kDoubt * predicted.deviation, z = (best - predicted.mean) / deviation;
-  if (z < kFarTail) return std::log(deviation) + log_normal_density(z) - 2 * std::log(-z);
-  return std::log(deviation * (z * std::erfc(-z / std::numbers::sqrt2) / 2 + std::exp(log_normal_density(z))));
+  const double deviation = kDeviationInflation * predicted.deviation;
+  const double z = (best - predicted.mean) / deviation;
+  if (z < kFarTail) return std::log(deviation) + log_normal_density(z) - 2 * std::log(-z);  // ≈ σ · φ(z) / z²
+  const double z_times_chance = z * std::erfc(-z / std::numbers::sqrt2) / 2;
+  const double density = std::exp(log_normal_density(z));
+  return std::log(deviation * (z_times_chance + density));
 }
 
 std::vector<bool> unordered_axes(const DesignSpace& space) {
@@ -39,45 +48,69 @@ std::vector<bool> unordered_axes(const DesignSpace& space) {
   return flags;
 }
 
-// The scale turns from linear to logarithmic at a quarter of the limit, or else of the smallest figure that is not 0.
+// The smallest absolute value of a criterion that is not 0; 0 if there is none.
+double smallest_nonzero_criterion(std::span<const Criteria> all, std::size_t criterion) {
+  double smallest = 0;
+  for (const Criteria& criteria : all) {
+    const double size = std::abs(criteria[criterion]);
+    if (size > 0 && (smallest == 0 || size < smallest)) smallest = size;
+  }
+  return smallest;
+}
+
+// Returns the figure at which the scale turns from linear to logarithmic: a quarter of the limit. If the limit is 0, it
+// is a quarter of the smallest figure that is not 0.
 double unit_of_scale(double limit, std::span<const Criteria> all, std::size_t criterion) {
-  constexpr double kShare = 0.25, kLeastUnit = 1e-100;
-  double unit = std::abs(limit);
-  for (const Criteria& criteria : all)
-    if (const double size = std::abs(criteria[criterion]); limit == 0 && size > 0 && (unit == 0 || size < unit))
-      unit = size;
-  return unit > 0 ? std::max(kLeastUnit, kShare * unit) : 1;
+  constexpr double kShare = 0.25;
+  constexpr double kLeastUnit = 1e-100;
+  const double reference = limit == 0 ? smallest_nonzero_criterion(all, criterion) : std::abs(limit);
+  return reference > 0 ? std::max(kLeastUnit, kShare * reference) : 1;
 }
 
 }  // namespace
 
 SeedCorrection::SeedCorrection(const Goal& goal, std::span<const Design> designs) : goal_(goal) {
-  constexpr std::size_t kFewestPairs = 3;
-  constexpr double kUnknownDeviation = 0.1;
+  // Collect the criteria of all designs with a result. Those with several seeds also give a pair.
   std::vector<Criteria> all;
-  std::vector<std::pair<Criteria, Criteria>> pairs;  // of the first seed, and of all seeds
+  std::vector<SeedPair> pairs;
   for (const Design& design : designs) {
     const std::optional<Criteria> criteria = criteria_of(goal, design);
     if (!criteria) continue;
     all.push_back(*criteria);
-    if (design.runs.size() > 1)
-      pairs.emplace_back(criteria_of(goal, Design{.runs = {design.runs.front()}}).value_or(*criteria), *criteria);
+    if (design.runs.size() <= 1) continue;
+    const Design with_first_seed{.runs = {design.runs.front()}};
+    pairs.emplace_back(criteria_of(goal, with_first_seed).value_or(*criteria), *criteria);
   }
-  scales_.push_back({.unit = (goal.direction == PlanGoal::least ? 1 : -1) * unit_of_scale(0, all, 0)});
-  for (const Requirement& requirement : goal.requirements)
-    scales_.push_back({.unit = (requirement.is_upper_limit() ? 1 : -1) *
-                               unit_of_scale(requirement.condition.limit, all, scales_.size())});
+
+  // Choose a scale for the objective, which has no limit, and then for each requirement.
+  const double objective_sign = goal.direction == PlanGoal::least ? 1 : -1;
+  scales_.push_back({.unit = objective_sign * unit_of_scale(0, all, 0)});
+  for (const Requirement& requirement : goal.requirements) {
+    const std::size_t criterion = scales_.size();
+    const double sign = requirement.is_upper_limit() ? 1 : -1;
+    scales_.push_back({.unit = sign * unit_of_scale(requirement.condition.limit, all, criterion)});
+  }
+
+  for (std::size_t criterion = 0; criterion < scales_.size(); ++criterion) fit_shift(criterion, pairs);
+}
+
+void SeedCorrection::fit_shift(std::size_t criterion, std::span<const SeedPair> pairs) {
+  constexpr std::size_t kFewestPairs = 3;
+  constexpr double kUnknownDeviation = 0.1;
+  const auto shift_of = [&](const SeedPair& pair) {
+    const auto& [of_first_seed, of_all_seeds] = pair;
+    return scaled(criterion, of_all_seeds[criterion]) - scaled(criterion, of_first_seed[criterion]);
+  };
+  Scale& scale = scales_[criterion];
   const auto count = static_cast<double>(pairs.size());
-  for (std::size_t i = 0; i < scales_.size(); ++i) {
-    double squares = 0;
-    for (const auto& [first, mean] : pairs) scales_[i].offset += (scaled(i, mean[i]) - scaled(i, first[i])) / count;
-    for (const auto& [first, mean] : pairs)
-      squares += std::pow(scaled(i, mean[i]) - scaled(i, first[i]) - scales_[i].offset, 2);
-    scales_[i].deviation = pairs.size() < kFewestPairs ? kUnknownDeviation : std::sqrt(squares / (count - 1));
-    // The designs that have all seeds are often similar, so their shift from the first seed may overstate that of
-    // others.
-    scales_[i].deviation = std::max(scales_[i].deviation, scales_[i].offset / 2);
-  }
+  for (const SeedPair& pair : pairs) scale.offset += shift_of(pair) / count;
+
+  double squares = 0;
+  for (const SeedPair& pair : pairs) squares += std::pow(shift_of(pair) - scale.offset, 2);
+  const double deviation = pairs.size() < kFewestPairs ? kUnknownDeviation : std::sqrt(squares / (count - 1));
+  // Let the deviation be at least half the offset. The designs that have all seeds are often similar, so their shift
+  // from the first seed may overstate that of others.
+  scale.deviation = std::max(deviation, scale.offset / 2);
 }
 
 double SeedCorrection::scaled(std::size_t criterion, double value) const {
@@ -88,9 +121,12 @@ std::optional<Criteria> SeedCorrection::estimate(const Design& design, double de
   std::optional<Criteria> criteria = criteria_of(goal_, design);
   if (!criteria || design.has_all_seeds) return criteria;
   for (std::size_t i = 0; i < scales_.size(); ++i) {
+    const Scale& scale = scales_[i];
+    const double shift = scale.offset - deviations * scale.deviation;
+    if (shift == 0) continue;
+    // Shift the figure on its scale, and map it back.
     double& value = (*criteria)[i];
-    if (const double shift = scales_[i].offset - deviations * scales_[i].deviation; shift != 0)
-      value = scales_[i].unit * std::sinh(scaled(i, value) + shift);
+    value = scale.unit * std::sinh(scaled(i, value) + shift);
   }
   return criteria;
 }
@@ -105,62 +141,79 @@ void DesignGuide::learn(std::span<const DesignPoint> points, std::span<const Des
   const SeedCorrection& correction = correction_.emplace(goal_, designs);
   taken_ = {points.begin(), points.end()};
   known_.clear();
-  std::vector<Surrogate::Position> all, with_result;
-  std::vector<double> failed;
+
+  // Collect the observations. A design without a result only tells where designs fail.
+  std::vector<Surrogate::Position> all_positions;
+  std::vector<double> failure_labels;                // [all_positions]
+  std::vector<Surrogate::Position> known_positions;  // [known_]
   for (std::size_t i = 0; i < designs.size(); ++i) {
     std::optional<Criteria> criteria = correction.estimate(designs[i]);
-    all.push_back(space_->positions(points[i]));
-    failed.push_back(criteria ? -1 : 1);
+    all_positions.push_back(space_->positions(points[i]));
+    failure_labels.push_back(criteria ? -1 : 1);
     if (!criteria) continue;
-    for (std::size_t k = 0; k < criteria->size(); ++k) (*criteria)[k] = correction.scaled(k, (*criteria)[k]);
-    with_result.push_back(all.back());
-    known_.push_back({points[i], std::move(*criteria)});
+    Criteria& figures = *criteria;
+    for (std::size_t k = 0; k < figures.size(); ++k) figures[k] = correction.scaled(k, figures[k]);
+    known_positions.push_back(all_positions.back());
+    known_.push_back({.point = points[i], .scaled = std::move(figures)});
   }
   has_failures_ = known_.size() < designs.size();
   if (known_.empty()) return;
-  if (has_failures_) failures_.fit(std::move(all), std::move(failed));
+
+  // Fit the model of the failures, and that of each criterion.
+  if (has_failures_) failures_.fit(std::move(all_positions), std::move(failure_labels));
   for (std::size_t k = 0; k < models_.size(); ++k) {
     std::vector<double> values;
     values.reserve(known_.size());
-    for (const Known& one : known_) values.push_back(one.scaled[k]);
-    models_[k].fit(with_result, std::move(values));
+    for (const Known& known : known_) values.push_back(known.scaled[k]);
+    models_[k].fit(known_positions, std::move(values));
   }
 }
 
 DesignGuide::Target DesignGuide::target_of(const Goal& goal) const {
   constexpr std::size_t kLeaders = 5;
-  // A figure that equals its limit in many designs, as a lost share does under a quorum, must count as safe.
   constexpr double kSlack = 1e-3;
   Target target;
-  for (std::size_t i = 0; correction_ && i < goal.requirements.size(); ++i)
+  if (!correction_) return target;  // Nothing has been learnt yet.
+  // Criterion 0 is the objective, so requirement i is criterion i + 1.
+  for (std::size_t i = 0; i < goal.requirements.size(); ++i)
     target.limits.push_back(correction_->scaled(i + 1, goal.requirements[i].condition.limit));
+
+  // Rank the known designs by their excess over the limits, and then by their objective.
   std::vector<std::tuple<double, double, std::size_t>> ranking;
-  for (const Known& one : known_) {
+  for (std::size_t index = 0; index < known_.size(); ++index) {
+    const std::vector<double>& criteria = known_[index].scaled;
     double excess = 0;
-    for (std::size_t i = 0; i < target.limits.size(); ++i)
-      excess += std::max(0.0, one.scaled[i + 1] - target.limits[i]);
-    ranking.emplace_back(excess, one.scaled.front(), ranking.size());
+    for (std::size_t i = 0; i < target.limits.size(); ++i) excess += std::max(0.0, criteria[i + 1] - target.limits[i]);
+    ranking.emplace_back(excess, criteria.front(), index);
   }
   std::ranges::sort(ranking);
   ranking.resize(std::min(ranking.size(), kLeaders));
-  for (const auto& leader : ranking) target.leaders.push_back(known_[std::get<2>(leader)].point);
-  if (!ranking.empty() && std::get<0>(ranking.front()) == 0) target.best = std::get<1>(ranking.front());
+  for (const auto& [excess, objective, index] : ranking) {
+    const bool is_first = target.leaders.empty();
+    if (is_first && excess == 0) target.best = objective;
+    target.leaders.push_back(known_[index].point);
+  }
+
+  // Loosen the limits slightly. A figure that equals its limit in many designs, as a lost share does under a quorum,
+  // must count as safe.
   for (double& limit : target.limits) limit += kSlack;
   return target;
 }
 
-// The expected gain is a product with probabilities, so it can only fall. The loop ends once it is below `to_beat`.
 double DesignGuide::log_promise(const Target& target, const DesignPoint& point, double to_beat) const {
   if (known_.empty()) return 0;
   const Surrogate::Position position = space_->positions(point);
-  double promise = target.best ? log_expected_gain(*target.best, models_.front().predict(position)) : 0;
+  double promise = 0;
+  if (target.best) promise = log_expected_gain(*target.best, models_.front().predict(position));
+
+  // Multiply the gain by the probability to meet each limit, and by that to have a result at all. Each factor can only
+  // lower the promise, so the rest are skipped once it is down to `to_beat`.
   for (std::size_t i = 0; i < target.limits.size() && promise > to_beat; ++i)
     promise += log_chance_below(target.limits[i], models_[i + 1].predict(position));
   if (has_failures_ && promise > to_beat) promise += log_chance_below(0, failures_.predict(position));
   return promise;
 }
 
-// The models now treat their prediction as an observation, so that the next proposals lie elsewhere.
 void DesignGuide::assume(const DesignPoint& point) {
   taken_.insert(point);
   if (known_.empty()) return;
@@ -170,33 +223,54 @@ void DesignGuide::assume(const DesignPoint& point) {
     expected.scaled.push_back(model.predict(position).mean);
     model.assume(position);
   }
-  if (!has_failures_ || failures_.predict(position).mean < 0) known_.push_back(std::move(expected));
+  const bool expects_result = !has_failures_ || failures_.predict(position).mean < 0;
+  if (expects_result) known_.push_back(std::move(expected));
 }
 
-// The candidates are points all over the space and variations of the best designs, and then variations of the best
-// candidates.
 std::optional<DesignGuide::Proposal> DesignGuide::propose(const Goal& goal) {
-  constexpr std::size_t kFirstCandidates = 100, kLaterCandidates = 50, kGenerations = 3, kKept = 5;
-  const Target target = target_of(goal);
-  std::vector<std::pair<double, DesignPoint>> best;  // descending
-  std::set<DesignPoint> seen;
-  const auto consider = [&](const DesignPoint& point) {
-    if (taken_.contains(point) || !seen.insert(point).second) return;
-    const double to_beat = best.size() < kKept ? kNoPromise : best.back().first;
-    const double promise = log_promise(target, point, to_beat);
-    if (!(promise > to_beat)) return;
-    best.emplace(std::ranges::find_if(best, [&](const auto& other) { return other.first < promise; }), promise, point);
-    if (best.size() > kKept) best.pop_back();
+  constexpr std::size_t kFirstCandidates = 100;
+  constexpr std::size_t kLaterCandidates = 150;
+  constexpr std::size_t kKept = 5;
+  struct RatedPoint {
+    double log_promise = 0;
+    DesignPoint point;
   };
+  const Target target = target_of(goal);
+  std::vector<RatedPoint> shortlist;  // the most promising candidates, the best first
+  std::set<DesignPoint> seen;
+
+  // Puts a new point on the shortlist if there is room, or if it beats the last one there.
+  const auto consider = [&](const DesignPoint& point) {
+    if (taken_.contains(point) || seen.contains(point)) return;
+    seen.insert(point);
+    const double to_beat = shortlist.size() < kKept ? kNoPromise : shortlist.back().log_promise;
+    const double promise = log_promise(target, point, to_beat);
+    const bool is_better = promise > to_beat;  // false for NaN
+    if (!is_better) return;
+    const auto is_worse = [&](const RatedPoint& other) { return other.log_promise < promise; };
+    const auto first_worse = std::ranges::find_if(shortlist, is_worse);
+    shortlist.insert(first_worse, {promise, point});
+    if (shortlist.size() > kKept) shortlist.pop_back();
+  };
+
+  // Consider points all over the space, and variations of the best designs.
   for (std::size_t i = 0; i < kFirstCandidates; ++i) {
     consider(space_->next_point());
-    if (!target.leaders.empty()) consider(space_->next_variation(target.leaders[i % target.leaders.size()]));
+    if (target.leaders.empty()) continue;
+    const DesignPoint& leader = target.leaders[i % target.leaders.size()];
+    consider(space_->next_variation(leader));
   }
-  if (best.empty()) return std::nullopt;
-  for (std::size_t i = 0; i < kGenerations * kLaterCandidates; ++i)
-    consider(space_->next_variation(best[i % best.size()].second));
-  assume(best.front().second);
-  return Proposal{.point = best.front().second, .promise = std::exp(best.front().first)};
+  if (shortlist.empty()) return std::nullopt;
+
+  // Consider variations of the best candidates.
+  for (std::size_t i = 0; i < kLaterCandidates; ++i) {
+    const DesignPoint& parent = shortlist[i % shortlist.size()].point;
+    consider(space_->next_variation(parent));
+  }
+
+  const RatedPoint& best = shortlist.front();
+  assume(best.point);
+  return Proposal{.point = best.point, .promise = std::exp(best.log_promise)};
 }
 
 }  // namespace stakemine::study

@@ -10,6 +10,7 @@
 #include <optional>
 #include <set>
 #include <span>
+#include <utility>
 #include <vector>
 
 namespace stakemine::study {
@@ -20,16 +21,23 @@ class SeedCorrection {
  public:
   SeedCorrection(const Goal& goal, std::span<const Design> designs);
 
-  /// \param criterion an index into Criteria.
+  /// Maps a figure to that scale. \param criterion an index into Criteria.
   [[nodiscard]] double scaled(std::size_t criterion, double value) const;
+  /// The criteria that the design is expected to have under all seeds; absent if it has no result.
   /// \param deviations shifts the estimate towards the better side, by so many of its standard deviations.
   [[nodiscard]] std::optional<Criteria> estimate(const Design& design, double deviations = 0) const;
 
  private:
   struct Scale {
-    double unit = 1;  // negative if more is better
-    double offset = 0, deviation = 0;
+    double unit = 1;       // negative if more is better
+    double offset = 0;     // the mean shift from the first seed to all seeds
+    double deviation = 0;  // of that shift
   };
+  using SeedPair = std::pair<Criteria, Criteria>;  // of a design's first seed, and of all its seeds
+
+  /// Sets the offset and the deviation of a criterion.
+  void fit_shift(std::size_t criterion, std::span<const SeedPair> pairs);
+
   Goal goal_;
   std::vector<Scale> scales_;
 };
@@ -56,12 +64,15 @@ class DesignGuide {
     std::vector<double> scaled;  // the criteria
   };
   struct Target {
-    std::vector<double> limits;  // scaled, [requirements]
-    std::optional<double> best;  // the scaled objective of the best design that meets them
-    std::vector<DesignPoint> leaders;
+    std::vector<double> limits;        // scaled, [requirements]
+    std::optional<double> best;        // the scaled objective of the best design that meets them
+    std::vector<DesignPoint> leaders;  // the designs that exceed the limits least, and then have the best objective
   };
+  /// Scales the limits of the goal, and ranks the known designs by them.
   [[nodiscard]] Target target_of(const Goal& goal) const;
+  /// The logarithm of Proposal::promise. It is exact only if it exceeds `to_beat`.
   [[nodiscard]] double log_promise(const Target& target, const DesignPoint& point, double to_beat) const;
+  /// Lets the models treat their prediction at this point as an observation, so that the next proposals lie elsewhere.
   void assume(const DesignPoint& point);
 
   Goal goal_;
@@ -70,8 +81,8 @@ class DesignGuide {
   std::vector<Surrogate> models_;  // [criteria]; valid if `known_` is not empty
   Surrogate failures_;             // 1 for a design without a result, else −1
   bool has_failures_ = false;
-  std::vector<Known> known_;
-  std::set<DesignPoint> taken_;
+  std::vector<Known> known_;     // the designs with a result, and the proposals that are expected to have one
+  std::set<DesignPoint> taken_;  // the points that were tried or proposed
 };
 
 }  // namespace stakemine::study

@@ -14,10 +14,26 @@ std::uint64_t number_of_design_run(const WantedRuns& wanted, std::uint64_t repet
                              text_of_changes(wanted.design->changes));
 }
 
+// Returns a meter that stores the outcome of a run after its metrics.
 Meter meter_of_designs(DesignRuns::Measure measure) {
-  return [own = std::move(measure)](const Trial&, const auto& config, const experiment::RunResult& result) {
-    return with_outcome(RecordLayout::Kind::sizing, result.summary, own(result, config));
+  return [measure_metrics = std::move(measure)](const Trial&, const auto& config, const experiment::RunResult& result) {
+    StoredValues metrics = measure_metrics(result, config);
+    return with_outcome(RecordLayout::Kind::sizing, result.summary, std::move(metrics));
   };
+}
+
+// \param sweep and `wanted` must outlive the request.
+RunRequest request_for_design_runs(const Sweep& sweep, const WantedRuns& wanted) {
+  const auto make_config = [&sweep, &wanted] {
+    const std::vector<config::Override>& changes = wanted.design->changes;
+    return on_hardware(sweep.config_with(changes), wanted.hardware, changes);
+  };
+  RunRequest request{make_config};
+  for (std::uint64_t repetition = wanted.first; repetition < wanted.first + wanted.count; ++repetition) {
+    const Trial trial{.seed = sweep.first_seed() + repetition};
+    request.runs.push_back({number_of_design_run(wanted, repetition), trial});
+  }
+  return request;
 }
 
 }  // namespace
@@ -28,18 +44,14 @@ DesignRuns::DesignRuns(const Sweep& sweep, Journal& journal, Measure measure, St
 
 bool DesignRuns::fill(const RecordLayout& layout, std::span<const WantedRuns> wanted) {
   std::vector<RunRequest> requests;
-  for (const WantedRuns& one : wanted) {
-    requests.push_back({[this, &one] {
-      return on_hardware(sweep_->config_with(one.design->changes), one.hardware, one.design->changes);
-    }});
-    for (std::uint64_t k = one.first; k < one.first + one.count; ++k)
-      requests.back().runs.push_back({number_of_design_run(one, k), {.seed = sweep_->first_seed() + k}});
-  }
+  for (const WantedRuns& of_design : wanted) requests.push_back(request_for_design_runs(*sweep_, of_design));
   const bool has_all = runs_.prepare(requests);
-  for (std::size_t i = 0; i < wanted.size(); ++i)
-    for (const auto& [number, trial] : requests[i].runs)
-      if (const TrialRecord* const record = runs_.find(number))
-        wanted[i].design->runs.push_back(layout.view(*record, trial.seed));
+  for (std::size_t i = 0; i < wanted.size(); ++i) {
+    for (const auto& [number, trial] : requests[i].runs) {
+      const TrialRecord* const record = runs_.find(number);
+      if (record != nullptr) wanted[i].design->runs.push_back(layout.view(*record, trial.seed));
+    }
+  }
   return has_all;
 }
 

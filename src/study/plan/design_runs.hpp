@@ -17,7 +17,8 @@ namespace stakemine::study {
 /// A design gets the runs of these repetitions.
 struct WantedRuns {
   Design* design = nullptr;
-  std::uint64_t first = 0, count = 1;
+  std::uint64_t first = 0;
+  std::uint64_t count = 1;
   Hardware hardware = Hardware::as_described;
 };
 

@@ -45,14 +45,20 @@ class SearchAxis {
   void describe(double value, Design& design) const;
 
  private:
+  /// The smallest move on a range: 1 % of the value or of the width, whichever is less, but at least 1 if the range
+  /// has only whole numbers.
   [[nodiscard]] double finest_step(double value) const;
+  /// A value within the range that has no more digits than its finest step needs, so that it is easy to read and to
+  /// type again.
   [[nodiscard]] double rounded(double value) const;
 
   const config::Axis* axis_;
   const config::RangeConfig* range_ = nullptr;
-  std::vector<std::size_t> rank_;  // [choices] the place of each among their numbers
-  double low_ = 0, high_ = 0;
-  bool is_whole_ = false, is_logarithmic_ = false;
+  std::vector<std::size_t> rank_;  // [choices] the rank of each, in ascending order; empty unless they are numbers
+  double low_ = 0;
+  double high_ = 0;
+  bool is_whole_ = false;
+  bool is_logarithmic_ = false;
 };
 
 class DesignSpace {
@@ -71,11 +77,13 @@ class DesignSpace {
   [[nodiscard]] DesignPoint next_variation(DesignPoint point);
 
  private:
-  [[nodiscard]] double evenly(std::uint64_t count, std::size_t stream) const;
+  /// An element of one of the Weyl sequences, each of which fills [0, 1) evenly.
+  [[nodiscard]] double evenly(std::uint64_t index, std::size_t sequence) const;
 
   std::vector<SearchAxis> axes_;
-  std::vector<double> strides_;  // of the sequences
-  std::uint64_t points_ = 0, variations_ = 0;
+  std::vector<double> strides_;   // [2 · axes + 1] of the sequences
+  std::uint64_t points_ = 0;      // counts the calls of next_point()
+  std::uint64_t variations_ = 0;  // counts those of next_variation()
 };
 
 }  // namespace stakemine::study

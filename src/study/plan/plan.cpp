@@ -4,6 +4,7 @@
 #include "stakemine/config/axis.hpp"
 #include "stakemine/config/changes.hpp"
 #include "stakemine/config/json.hpp"
+#include "stakemine/core/assert.hpp"
 
 #include "config/value_like.hpp"
 #include "study/batch/batch.hpp"
@@ -15,7 +16,6 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
-#include <functional>
 #include <utility>
 
 #include <fmt/core.h>
@@ -25,45 +25,56 @@ namespace {
 
 constexpr std::uint64_t kFirstValues = 9;
 constexpr double kPlanTolerance = 0.01;
-// Next to 0, two values never differ by less than 1 %.
+// A bisection is limited to so many halvings, because next to 0 two values never differ by less than 1 %.
 constexpr int kMostBisections = 64;
 // After so many halvings, the search takes geometric means. It then replaces an end of 0 by this number, which as a
 // time is one tick of the clock.
 constexpr double kSmallestPlanNumber = 1e-9;
 
+// Describes the first values of a plan as the axis of a sweep.
 config::AxisConfig axis_of_plan(const PlanConfig& plan) {
+  const bool is_positive = config::number_in_base_unit(plan.from) > 0;
   config::AxisConfig axis;
   axis.pointer = plan.pointer;
-  axis.range = {
-      .from = plan.from,
-      .to = plan.to,
-      .count = kFirstValues,
-      .spacing = config::number_in_base_unit(plan.from) > 0 ? config::Spacing::logarithmic : config::Spacing::linear,
-      .whole = plan.whole};
+  axis.range = {.from = plan.from,
+                .to = plan.to,
+                .count = kFirstValues,
+                .spacing = is_positive ? config::Spacing::logarithmic : config::Spacing::linear,
+                .whole = plan.whole};
   return axis;
 }
 
-// The search tries only round values, so its answer needs no rounding. A value must stay between its neighbours.
-config::Value rounded_between(const PlanConfig& plan, const config::Value& value, const config::Value& one,
-                              const config::Value& other) {
+// Rounds a value to the plan's digits, unless it would then no longer lie between its two neighbours. The search tries
+// only round values, so that its answer needs no rounding.
+config::Value rounded_between(const PlanConfig& plan, const config::Value& value, const config::Value& left,
+                              const config::Value& right) {
   if (!plan.digits || plan.whole) return value;
-  const double exact = config::number_in_base_unit(value), round = with_digits(exact, *plan.digits);
-  const auto [low, high] = std::minmax({config::number_in_base_unit(one), config::number_in_base_unit(other)});
-  return round != exact && low < round && round < high ? config::value_like(round, value) : value;
+  const double exact = config::number_in_base_unit(value);
+  const double rounded = with_digits(exact, *plan.digits);
+  const auto [low, high] = std::minmax({config::number_in_base_unit(left), config::number_in_base_unit(right)});
+  const bool stays_between = low < rounded && rounded < high;
+  if (rounded == exact || !stays_between) return value;
+  return config::value_like(rounded, value);
 }
 
-std::optional<config::Value> middle_of(const PlanConfig& plan, const config::Value& one, const config::Value& other) {
-  const std::optional<config::Value> middle = config::halfway(axis_of_plan(plan), one, other);
-  return middle ? std::optional{rounded_between(plan, *middle, one, other)} : std::nullopt;
+// The rounded value halfway between two others; absent if no further whole number lies between them.
+std::optional<config::Value> middle_of(const PlanConfig& plan, const config::Value& left, const config::Value& right) {
+  const std::optional<config::Value> middle = config::halfway(axis_of_plan(plan), left, right);
+  if (!middle) return std::nullopt;
+  return rounded_between(plan, *middle, left, right);
 }
 
+// Describes the runs of one value under these seeds.
 RunRequest plan_request(const PlanConfig& plan, const PlanSubject& subject, const config::Value& value, SeedRange seeds,
                         Hardware hardware = Hardware::as_described) {
   const config::Override change{config::pointer_tokens(plan.pointer), value};
-  RunRequest request{[=, &subject] { return on_hardware(subject.config(value), hardware, {&change, 1}); }};
-  for (std::uint64_t k = seeds.first; k < seeds.end(); ++k)
-    request.runs.push_back({search_trial_number(fmt::format("{} {}{}", config::to_json(value), k, mark_of(hardware))),
-                            {0, k, plan.first_seed + k}});
+  RunRequest request;
+  request.config = [=, &subject] { return on_hardware(subject.config(value), hardware, {&change, 1}); };
+  for (std::uint64_t repetition = seeds.first; repetition < seeds.end(); ++repetition) {
+    const std::string description = fmt::format("{} {}{}", config::to_json(value), repetition, mark_of(hardware));
+    const Trial trial{.cell = 0, .repetition = repetition, .seed = plan.first_seed + repetition};
+    request.runs.push_back({search_trial_number(description), trial});
+  }
   return request;
 }
 
@@ -74,148 +85,226 @@ std::vector<RunRequest> first_requests(const PlanConfig& plan, const PlanSubject
   return requests;
 }
 
+// Returns what the journal stores of a run: its figures and its outcome.
 StoredValues plan_values(const PlanSubject& subject, const experiment::RunResult& result,
                          const experiment::ExperimentConfig& config) {
-  auto values = subject.all_figures ? subject.all_figures(result, config) : std::vector{subject.figure(result)};
-  if (subject.further_figures && !subject.all_figures)
-    for (const std::optional<double>& figure : subject.further_figures(result)) values.push_back(figure);
+  StoredValues values;
+  if (subject.all_figures) {
+    values = subject.all_figures(result, config);
+  } else {
+    values.push_back(subject.figure(result));
+    if (subject.further_figures) {
+      for (const std::optional<double>& figure : subject.further_figures(result)) values.push_back(figure);
+    }
+  }
   return with_outcome(RecordLayout::Kind::plan, result.summary, std::move(values));
 }
 
+// Whether the mean rises by over 1 % from some attempt to a later one, and also falls by that much.
 bool rises_and_falls(std::span<const PlanAttempt> attempts) {
-  bool rises = false, falls = false;
-  for (std::size_t later = 1; later < attempts.size(); ++later)
-    for (const PlanAttempt& earlier : attempts.first(later)) {
-      if (!earlier.mean || !attempts[later].mean) continue;
-      const double change = *attempts[later].mean - *earlier.mean;
-      const double least = kPlanTolerance * std::min(std::abs(*earlier.mean), std::abs(*attempts[later].mean));
-      rises = rises || change > least;
-      falls = falls || -change > least;
+  bool rises = false;
+  bool falls = false;
+  for (std::size_t i = 1; i < attempts.size(); ++i) {
+    const PlanAttempt& later = attempts[i];
+    for (const PlanAttempt& earlier : attempts.first(i)) {
+      if (!earlier.mean || !later.mean) continue;
+      const double change = *later.mean - *earlier.mean;
+      const double tolerance = kPlanTolerance * std::min(std::abs(*earlier.mean), std::abs(*later.mean));
+      if (change > tolerance) rises = true;
+      if (-change > tolerance) falls = true;
     }
+  }
   return rises && falls;
 }
 
-bool ends_bisection(const PlanConfig& plan, double one, double other) {
-  return std::abs(one - other) <= (plan.whole ? 1 : kPlanTolerance * std::min(std::abs(one), std::abs(other)));
+// Whether two values are neighbouring whole numbers, or else differ by at most 1 %.
+bool ends_bisection(const PlanConfig& plan, double left, double right) {
+  const double gap = std::abs(left - right);
+  if (plan.whole) return gap <= 1;
+  return gap <= kPlanTolerance * std::min(std::abs(left), std::abs(right));
 }
 
-// The values that the bisection may try next, for as many whole steps as have at most `most` values.
-std::vector<config::Value> next_middles(const PlanConfig& plan, const config::Value& one, const config::Value& other,
-                                        std::size_t most) {
-  using Ends = std::pair<config::Value, config::Value>;
+// Returns the values that a bisection between two values may try next: their middle, then the middles of both halves,
+// and so on. It adds only whole levels, and at most `max_count` values. Empty if the bisection has ended.
+std::vector<config::Value> next_middles(const PlanConfig& plan, const config::Value& left, const config::Value& right,
+                                        std::size_t max_count) {
+  using Interval = std::pair<config::Value, config::Value>;
   std::vector<config::Value> middles;
-  std::vector<Ends> step{{one, other}};
-  while (!step.empty() && middles.size() + step.size() <= most)
-    for (const auto& [meets, fails] : std::exchange(step, {})) {
-      const std::optional<config::Value> middle = middle_of(plan, meets, fails);
-      if (!middle || ends_bisection(plan, config::number_in_base_unit(meets), config::number_in_base_unit(fails)))
-        continue;
+  std::vector<Interval> level{{left, right}};
+  while (!level.empty() && middles.size() + level.size() <= max_count) {
+    std::vector<Interval> halves;
+    for (const auto& [from, to] : level) {
+      const std::optional<config::Value> middle = middle_of(plan, from, to);
+      if (!middle) continue;
+      if (ends_bisection(plan, config::number_in_base_unit(from), config::number_in_base_unit(to))) continue;
       middles.push_back(*middle);
-      step.insert(step.end(), {Ends{meets, *middle}, Ends{*middle, fails}});
+      halves.emplace_back(from, *middle);
+      halves.emplace_back(*middle, to);
     }
+    level = std::move(halves);
+  }
   return middles;
+}
+
+// Inserts middles, from the back of the list, wherever two neighbours of equal sign differ by over a factor of three.
+// In a wide range, the last steps between the values to check would otherwise go much too far.
+void split_large_plan_steps(const PlanConfig& plan, std::vector<config::Value>& values) {
+  constexpr std::size_t kMostWithSteps = 16;
+  constexpr double kLargestStep = 3;
+  std::size_t i = values.size() - 1;
+  while (i > 0 && values.size() < kMostWithSteps) {
+    const double left = config::number_in_base_unit(values[i - 1]);
+    const double right = config::number_in_base_unit(values[i]);
+    const bool may_stay = left * right <= 0 || std::max(left / right, right / left) <= kLargestStep;
+    std::optional<config::Value> middle;
+    if (!may_stay) middle = middle_of(plan, values[i - 1], values[i]);
+    if (middle) {
+      values.insert(values.begin() + static_cast<std::ptrdiff_t>(i), *middle);
+      ++i;  // Look at both halves again, the later one first.
+    } else {
+      --i;
+    }
+  }
 }
 
 class PlanSearch {
  public:
-  // \param width so many runs keep all threads busy.
+  // \param width the number of runs that keep all threads busy.
   PlanSearch(const PlanConfig& plan, const config::Condition& condition, const PlanSubject& subject, SearchRuns& runs,
              std::size_t width)
       : plan_(plan), subject_(subject), runs_(runs), width_(width), goal_(goal_of_plan(plan, condition)) {}
 
+  // Carries out the search, as far as its runs are known or can be made.
   PlanResult follow() && {
     runs_.prepare(first_requests(plan_, subject_));
     for (const config::Value& value : first_values(plan_)) attempt(value);
     imply_conditions();
-    if (!result_.wanted.empty()) return std::move(result_);
-    const std::vector<PlanAttempt>& first = result_.attempts;
-    result_.monotonic = !rises_and_falls(first);
-    const auto success = std::ranges::find(first, true, &PlanAttempt::meets);
-    if (success == first.end()) {
+    if (lacks_runs()) return std::move(result_);
+
+    const std::vector<PlanAttempt>& first_attempts = result_.attempts;
+    result_.monotonic = !rises_and_falls(first_attempts);
+    const auto first_success = std::ranges::find(first_attempts, true, &PlanAttempt::meets);
+    if (first_success == first_attempts.end()) {
       search_between_misses();
-    } else if (success == first.begin()) {
+    } else if (first_success == first_attempts.begin()) {
       result_.outcome = PlanOutcome::at_bound;
-      result_.meets = *success;
+      result_.meets = *first_success;
     } else {
-      bisect(*success, *std::prev(success));
+      bisect(*first_success, *std::prev(first_success));
     }
-    if (result_.meets && result_.wanted.empty() && plan_.checks_answer) check(*result_.meets);
+
+    const bool has_answer = result_.meets && !lacks_runs();
+    if (has_answer && plan_.checks_answer) check(*result_.meets);
     return std::move(result_);
   }
 
  private:
+  [[nodiscard]] bool lacks_runs() const { return !result_.wanted.empty(); }
+  // Whether the search has found a value that meets the conditions, or cannot go on because a run is missing.
+  [[nodiscard]] bool has_ended() const { return result_.meets || lacks_runs(); }
+
+  // Adds the implied conditions to the goal, and judges the first attempts again with them.
   void imply_conditions() {
     complete_goal(goal_, plan_, result_.attempts);
-    for (const Requirement& one : goal_.requirements) {
-      if (one.work) result_.compares_work = true;
-      if (one.is_implied && !one.work) result_.implies_stop = true;
+    for (const Requirement& requirement : goal_.requirements) {
+      if (requirement.work) {
+        result_.compares_work = true;
+      } else if (requirement.is_implied) {
+        result_.implies_stop = true;
+      }
     }
-    for (PlanAttempt& one : result_.attempts) judge_attempt(goal_, one);
+    for (PlanAttempt& tried : result_.attempts) judge_attempt(goal_, tried);
   }
 
-  // Returns the values that the judge may test, the safest first and the answer last. The safest is the next initial
-  // value that fails, or else the end of the range. Each further one halves the distance to the answer, or for a time
-  // limit to the answer plus its margin.
-  [[nodiscard]] std::vector<config::Value> values_to_check(const PlanAttempt& answer, const StoredRules& rules) const {
-    constexpr std::size_t kMostValues = 7, kMostWithSteps = 16;
-    constexpr double kLargestStep = 3;
-    const auto is_beyond = [&](double number, double other) {
-      return plan_.goal == PlanGoal::least ? number > other : number < other;
-    };
-    std::vector<config::Value> values, nearest{answer.value};
-    for (const PlanAttempt& one : std::span{result_.attempts}.first(first_values(plan_).size())) {
-      if (!is_beyond(one.number, answer.number)) continue;
-      values = {one.value};
-      if (!one.meets && (!rules.has_rare_faults || rules.has_old_judge)) break;  // One fault may have caused the miss.
+  // Whether `number` is further from the preferred end of the range than `other`.
+  [[nodiscard]] bool is_beyond(double number, double other) const {
+    return plan_.goal == PlanGoal::least ? number > other : number < other;
+  }
+
+  // Returns the safest value that the judge may test: the first of the initial values beyond the answer that fails, or
+  // else the end of the range. Null if none lies beyond the answer.
+  [[nodiscard]] const PlanAttempt* safest_attempt(const PlanAttempt& answer, const StoredRules& rules) const {
+    // Pass over the failing values if faults are rare, because a single fault may have caused the miss.
+    const bool stops_at_miss = !rules.has_rare_faults || rules.has_old_judge;
+    const auto first_attempts = std::span{result_.attempts}.first(first_values(plan_).size());
+    const PlanAttempt* safest = nullptr;
+    for (const PlanAttempt& tried : first_attempts) {
+      if (!is_beyond(tried.number, answer.number)) continue;
+      safest = &tried;
+      if (!tried.meets && stops_at_miss) break;
     }
-    if (!values.empty() && rules.tests_margin) {
+    return safest;
+  }
+
+  // Returns the values that the judge may test, the safest first and the answer last. Each further one halves the
+  // distance to the answer, or for a time limit to the answer plus its margin.
+  [[nodiscard]] std::vector<config::Value> values_to_check(const PlanAttempt& answer, const StoredRules& rules) const {
+    constexpr std::size_t kMostValues = 7;
+    const PlanAttempt* const safest = safest_attempt(answer, rules);
+    if (safest == nullptr) return {answer.value};
+
+    // The list ends with the answer. A time limit with its margin comes before it, unless the safest value is nearer.
+    std::vector<config::Value> nearest{answer.value};
+    if (rules.tests_margin) {
       const double limit_s = with_margin(plan_.goal, answer.number);
-      if (is_beyond(config::number_in_base_unit(values.front()), limit_s))
+      if (is_beyond(safest->number, limit_s))
         nearest.insert(nearest.begin(), config::value_like(limit_s, answer.value));
     }
-    while (!values.empty() && values.size() < kMostValues) {
+
+    std::vector<config::Value> values{safest->value};
+    while (values.size() < kMostValues) {
       const std::vector<config::Value> middle = next_middles(plan_, nearest.front(), values.back(), 1);
       if (middle.empty()) break;
       values.push_back(middle.front());
     }
     values.insert(values.end(), nearest.begin(), nearest.end());
-    // In a wide range, the last steps would go much too far.
-    for (std::size_t i = values.size() - 1; rules.is_at_boundary && i > 0 && values.size() < kMostWithSteps; --i) {
-      const double one = config::number_in_base_unit(values[i - 1]), other = config::number_in_base_unit(values[i]);
-      if (one * other <= 0 || std::max(one / other, other / one) <= kLargestStep) continue;
-      if (const auto middle = middle_of(plan_, values[i - 1], values[i])) {
-        values.insert(values.begin() + static_cast<std::ptrdiff_t>(i), *middle);
-        i += 2;
-      }
-    }
+    if (rules.is_at_boundary) split_large_plan_steps(plan_, values);
     return values;
   }
 
-  void check(const PlanAttempt& answer) {
+  // Returns the rules by which the judge tests the answer. A search that has the config stores them in the journal, so
+  // that they can be read later without it.
+  StoredRules rules_for(const PlanAttempt& answer) {
     const std::uint64_t number = search_trial_number("check of " + config::to_json(answer.value));
-    if (runs_.find(number) == nullptr && subject_.config) {
+    const bool is_stored = runs_.find(number) != nullptr;
+    if (!is_stored && subject_.config) {
+      const config::Override change{config::pointer_tokens(plan_.pointer), answer.value};
+      const RunView first_run = goal_.layout.view(answer.runs.front(), 0);
+      const double shards = first_run.work ? first_run.work->assigned : 0;
+      const JudgeRules rules = JudgeRules::of(subject_.config(answer.value), {&change, 1}, shards);
       TrialRecord record;
       record.trial = number;
-      const config::Override change{config::pointer_tokens(plan_.pointer), answer.value};
-      const double shards = goal_.layout.view(answer.runs.front(), 0).work.value_or(RunWork{}).assigned;
-      record.values = values_to_store(JudgeRules::of(subject_.config(answer.value), {&change, 1}, shards));
+      record.values = values_to_store(rules);
       runs_.store(record, {});
     }
-    const StoredRules rules = stored_rules(plan_, runs_.find(number));
+    return stored_rules(plan_, runs_.find(number));
+  }
+
+  // Lets the judge test the answer on new seeds. The result becomes unfinished if a run of that test is missing.
+  void check(const PlanAttempt& answer) {
+    const StoredRules rules = rules_for(answer);
     const auto measure_on = [this](const config::Value& value, SeedRange seeds, Hardware hardware) {
       return measure(value, seeds, {}, hardware);
     };
-    const auto between = [this](const PlanAttempt& nearer, const PlanAttempt& further) {
-      return next_middles(plan_, nearer.value, further.value,
-                          (misses_of(further).bits & ~misses_of(nearer).bits) != 0 ? 1 : 0);
+    const auto between = [this](const PlanAttempt& nearer, const PlanAttempt& further) -> std::vector<config::Value> {
+      const std::uint64_t missed_only_by_further = misses_of(further).bits & ~misses_of(nearer).bits;
+      if (missed_only_by_further == 0) return {};
+      return next_middles(plan_, nearer.value, further.value, 1);
     };
-    const bool may_repeat = plan_.pointer != "/rounds" && stored_longer_length(answer.runs.front().facts);
+    const bool may_repeat = plan_.pointer != "/rounds" && stored_longer_length(answer.runs.front().facts).has_value();
     const auto repeat = [&](const config::Value& value, SeedRange seeds) {
       return may_repeat ? long_run_of(value, seeds) : nullptr;
     };
-    // A plan from before 0.9.0 may have ended without a check, or after the first one.
-    if (check_answer(plan_, rules, {measure_on, &goal_, values_to_check(answer, rules), between, repeat}, result_) ||
-        !rules.is_at_boundary) {
+    CheckTools tools{.measure = measure_on,
+                     .goal = &goal_,
+                     .values = values_to_check(answer, rules),
+                     .between = between,
+                     .repeat = repeat};
+    const bool has_all_runs = check_answer(plan_, rules, std::move(tools), result_);
+
+    // Count a plan from before 0.9.0 as finished anyway. It may have ended without a check, or after the first one.
+    const bool is_old_plan = !rules.is_at_boundary;
+    if (has_all_runs || is_old_plan) {
       result_.wanted.clear();
       result_.early_runs.clear();
     } else {
@@ -223,121 +312,184 @@ class PlanSearch {
     }
   }
 
+  // Repeats a value with more rounds, and compares that with its runs under these seeds. May return null.
   std::shared_ptr<const LongRun> long_run_of(const config::Value& value, SeedRange seeds) {
     const RunRequest request = plan_request(plan_, subject_, value, seeds);
-    if (!runs_.prepare({&request, 1})) return std::make_shared<const LongRun>(LongRun{.lacks_runs = true});
-    LongRunSubject repeated{config::to_json(value), request.config, request.runs.front().trial, goal_.layout};
-    for (const RunRequest::Run& run : request.runs)
-      repeated.short_runs.push_back(goal_.layout.view(*runs_.find(run.number)));
+    const bool has_short_runs = runs_.prepare({&request, 1});
+    if (!has_short_runs) return std::make_shared<const LongRun>(LongRun{.lacks_runs = true});
+
+    LongRunSubject repeated{.name = config::to_json(value),
+                            .config = request.config,
+                            .first_trial = request.runs.front().trial,
+                            .layout = goal_.layout};
+    for (const RunRequest::Run& run : request.runs) {
+      const TrialRecord* const record = runs_.find(run.number);
+      STAKEMINE_ASSERT(record != nullptr, "prepare() has found a record for each run");
+      repeated.short_runs.push_back(goal_.layout.view(*record));
+    }
     repeated.figures = watched_figures(goal_);
-    // Under a deadline, a round stays short however much work it loses.
+    // Also watch the lost share if a condition's figure has a steady state. Under a deadline, a round stays short
+    // however much work it loses.
     const auto conditions = std::span{goal_.layout.metrics()}.first(repeated.figures.size());
-    if (std::ranges::any_of(conditions, &experiment::FigureTraits::has_steady_state, &StoredMetric::traits))
-      repeated.figures.push_back({"lost_share"});
+    const auto has_steady_state = [](const StoredMetric& metric) { return metric.traits.has_steady_state(); };
+    if (std::ranges::any_of(conditions, has_steady_state)) repeated.figures.push_back({"lost_share"});
     return repeat_for_longer(std::move(repeated), runs_);
   }
 
-  // Adds the attempt with this value. Returns false if a run is missing.
+  // Adds the attempt with this value. Returns false if a run is missing. \param ahead as for measure().
   bool attempt(const config::Value& value, std::span<const config::Value> ahead = {}) {
     const std::optional<PlanAttempt> made = measure(value, {0, plan_.seeds}, ahead);
     if (made) result_.attempts.push_back(*made);
     return made.has_value();
   }
 
+  // Runs a value under these seeds and judges it. If a run is missing, it notes the value as wanted and returns
+  // nothing. \param ahead values that the search may need next; their runs fill the free threads.
   std::optional<PlanAttempt> measure(const config::Value& value, SeedRange seeds,
                                      std::span<const config::Value> ahead = {},
                                      Hardware hardware = Hardware::as_described) {
     std::vector requests{plan_request(plan_, subject_, value, seeds, hardware)};
-    for (const config::Value& later : ahead)
-      requests.emplace_back(plan_request(plan_, subject_, later, seeds)).is_ahead = true;
+    for (const config::Value& later : ahead) {
+      requests.push_back(plan_request(plan_, subject_, later, seeds));
+      requests.back().is_ahead = true;
+    }
     runs_.prepare(requests);
+
     PlanAttempt made;
     made.value = value;
     made.number = config::number_in_base_unit(value);
-    std::vector<EarlyPlanRun> known;
-    for (const auto& [number, trial] : requests.front().runs)
-      if (const TrialRecord* const record = runs_.find(number))
-        known.push_back({made.number, trial.repetition, plan_run_of(*record)});
-    if (known.size() < seeds.count) {
+    std::vector<EarlyPlanRun> known_runs;
+    for (const auto& [number, trial] : requests.front().runs) {
+      const TrialRecord* const record = runs_.find(number);
+      if (record != nullptr) known_runs.push_back({made.number, trial.repetition, plan_run_of(*record)});
+    }
+    if (known_runs.size() < seeds.count) {
       result_.wanted.push_back(value);
-      if (hardware != Hardware::as_described) return std::nullopt;
-      result_.early_runs.insert(result_.early_runs.end(), known.begin(), known.end());
+      if (hardware == Hardware::as_described)
+        result_.early_runs.insert(result_.early_runs.end(), known_runs.begin(), known_runs.end());
       return std::nullopt;
     }
-    for (const EarlyPlanRun& one : known) made.runs.push_back(one.run);
+
+    for (const EarlyPlanRun& known : known_runs) made.runs.push_back(known.run);
     judge_attempt(goal_, made);
     return made;
   }
 
-  [[nodiscard]] Misses misses_of(const PlanAttempt& one) const {
-    return study::misses_of(goal_, design_of(goal_, one));
+  [[nodiscard]] Misses misses_of(const PlanAttempt& tried) const {
+    return study::misses_of(goal_, design_of(goal_, tried));
   }
 
-  // None of the first values meets the conditions. Some may still do so between two neighbours that fail for different
-  // reasons, such as a value that is fast enough but loses too much, and one that loses little but is too slow.
+  // Whether some condition is missed by both attempts.
+  [[nodiscard]] bool share_a_miss(const PlanAttempt& first, const PlanAttempt& second) const {
+    return (misses_of(first).bits & misses_of(second).bits) != 0;
+  }
+
+  // Looks between the first values, none of which meets the conditions. If that finds nothing either, the goal is out
+  // of reach, and the closest attempt is reported.
   void search_between_misses() {
-    const auto edge = std::ranges::adjacent_find(result_.attempts, [&](const PlanAttempt& a, const PlanAttempt& b) {
-      return a.mean && b.mean && (misses_of(a).bits & misses_of(b).bits) == 0;
-    });
-    if (edge != result_.attempts.end()) {
-      PlanAttempt preferred = *edge, other = *std::next(edge);
-      for (int step = 0; step < kMostBisections; ++step) {
-        const std::vector<config::Value> middle = next_middles(plan_, preferred.value, other.value, 1);
-        if (middle.empty()) break;
-        if (!attempt(middle.front())) return;
-        const PlanAttempt& tried = result_.attempts.back();
-        if (tried.meets) {
-          bisect(tried, preferred);
-          return;
-        }
-        ((misses_of(tried).bits & misses_of(preferred).bits) != 0 ? preferred : other) = tried;
+    search_between_different_misses();
+    if (has_ended()) return;
+    // Search for a dip only with `digits`. The journal of a plan without them, as before 0.9.0, lacks these runs.
+    if (plan_.digits) search_dip();
+    if (has_ended()) return;
+    result_.outcome = PlanOutcome::out_of_reach;
+    const auto remoteness = [this](const PlanAttempt& tried) { return remoteness_of(tried); };
+    result_.fails = *std::ranges::min_element(result_.attempts, {}, remoteness);
+  }
+
+  // Bisects between the first two neighbours that fail for different reasons, such as a value that is fast enough but
+  // loses too much, and one that loses little but is too slow. A value between them may meet all conditions.
+  void search_between_different_misses() {
+    const auto fail_differently = [this](const PlanAttempt& first, const PlanAttempt& second) {
+      return first.mean && second.mean && !share_a_miss(first, second);
+    };
+    const auto neighbours = std::ranges::adjacent_find(result_.attempts, fail_differently);
+    if (neighbours == result_.attempts.end()) return;
+    PlanAttempt preferred = *neighbours;
+    PlanAttempt other = *std::next(neighbours);
+    for (int step = 0; step < kMostBisections; ++step) {
+      const bool has_middle = try_middle(preferred, other);
+      if (!has_middle || has_ended()) return;
+      // The middle fails too. It replaces the end that fails in the same way.
+      const PlanAttempt& middle = result_.attempts.back();
+      if (share_a_miss(middle, preferred)) {
+        preferred = middle;
+      } else {
+        other = middle;
       }
     }
-    if (plan_.digits) search_dip();  // The journal of a plan without digits, as before 0.9.0, lacks these runs.
-    if (result_.meets || !result_.wanted.empty()) return;
-    result_.outcome = PlanOutcome::out_of_reach;
-    result_.fails = *std::ranges::min_element(result_.attempts, {}, std::bind_front(&PlanSearch::remoteness_of, this));
   }
 
-  // Returns the distance of the attempt from the implied conditions, and then from the stated ones.
-  [[nodiscard]] std::pair<double, double> remoteness_of(const PlanAttempt& one) const {
-    if (!one.mean) return {2, 0};
-    const Misses misses = misses_of(one);
-    return {std::max(one.misses_stop || misses.has_failed ? 1.0 : 0.0, one.loses_too_much ? one.lost_share() : 0),
-            plan_.further_conditions.empty() ? std::abs(*one.mean - goal_.requirements[0].condition.limit)
-                                             : misses.distance};
+  // Tries the value between two that fail. If it meets the conditions, this bisects from there towards `preferred`,
+  // which ends the search. Returns false if no value is left between the two.
+  bool try_middle(const PlanAttempt& preferred, const PlanAttempt& other) {
+    const std::vector<config::Value> middle = next_middles(plan_, preferred.value, other.value, 1);
+    if (middle.empty()) return false;
+    const bool has_runs = attempt(middle.front());
+    if (has_runs && result_.attempts.back().meets) bisect(result_.attempts.back(), preferred);
+    return true;
   }
 
-  // A figure that falls and rises again may meet its limit only in a narrow dip. So this halves the gaps on both sides
-  // of the closest value, until the curve there is too flat to reach the limit.
+  // Returns the distance of the attempt from the implied conditions, and then from the stated ones. The first is at
+  // most 1 if the attempt has a mean.
+  [[nodiscard]] std::pair<double, double> remoteness_of(const PlanAttempt& tried) const {
+    constexpr double kDistanceWithoutMean = 2;
+    if (!tried.mean) return {kDistanceWithoutMean, 0};
+    const Misses misses = misses_of(tried);
+    const double by_failure = tried.misses_stop || misses.has_failed ? 1 : 0;
+    const double by_lost_work = tried.loses_too_much ? tried.lost_share() : 0;
+    const double from_implied = std::max(by_failure, by_lost_work);
+    if (!plan_.further_conditions.empty()) return {from_implied, misses.distance};
+    const double limit = goal_.requirements[0].condition.limit;
+    return {from_implied, std::abs(*tried.mean - limit)};
+  }
+
+  // Halves the gaps on both sides of the closest value, until the curve there is too flat to reach the limit. A figure
+  // that falls and rises again may meet its limit only in a narrow dip.
   void search_dip() {
     constexpr int kMostSteps = 6;
-    const auto remoteness = std::bind_front(&PlanSearch::remoteness_of, this);
     for (int step = 0; step < kMostSteps; ++step) {
-      std::vector<PlanAttempt> tried = result_.attempts;
-      std::ranges::sort(tried, {}, &PlanAttempt::number);
-      if (plan_.goal == PlanGoal::most) std::ranges::reverse(tried);
-      const auto closest = std::ranges::min_element(tried, {}, remoteness);
-      const std::pair<double, double> gap = remoteness(*closest);
-      const auto is_steep = [&](const PlanAttempt& one) { return remoteness(one).second > 2 * gap.second; };
-      const auto before = [&](int places) { return std::ranges::prev(closest, places, tried.begin()); };
-      const auto after = [&](int places) { return std::ranges::next(closest, places, tried.end()); };
-      if (gap.first > 0 || std::none_of(before(2), after(3), is_steep)) return;
-      for (auto preferred = before(1); std::next(preferred) != after(2); ++preferred)
-        for (const config::Value& middle : next_middles(plan_, preferred->value, std::next(preferred)->value, 1)) {
-          if (!attempt(middle)) return;
-          if (result_.attempts.back().meets) {
-            bisect(result_.attempts.back(), *preferred);
-            return;
-          }
-        }
+      // Order the attempts from the preferred end of the range.
+      std::vector<PlanAttempt> ordered = result_.attempts;
+      std::ranges::sort(ordered, {}, &PlanAttempt::number);
+      if (plan_.goal == PlanGoal::most) std::ranges::reverse(ordered);
+
+      const auto remoteness = [this](const PlanAttempt& tried) { return remoteness_of(tried); };
+      const auto found = std::ranges::min_element(ordered, {}, remoteness);
+      const auto closest = static_cast<std::size_t>(found - ordered.begin());
+      if (!may_dip_to_limit(ordered, closest)) return;
+
+      const std::span<const PlanAttempt> nearby = attempts_around(ordered, closest, 1);
+      for (std::size_t i = 0; i + 1 < nearby.size(); ++i) {
+        try_middle(nearby[i], nearby[i + 1]);
+        if (has_ended()) return;
+      }
     }
+  }
+
+  // Whether the closest attempt meets the implied conditions, and the curve around it is steep: one of the two attempts
+  // on either side is over twice as far from the stated conditions.
+  [[nodiscard]] bool may_dip_to_limit(std::span<const PlanAttempt> ordered, std::size_t closest) const {
+    const auto [from_implied, from_stated] = remoteness_of(ordered[closest]);
+    if (from_implied > 0) return false;
+    const double steep_distance = 2 * from_stated;
+    const auto is_far = [&](const PlanAttempt& tried) { return remoteness_of(tried).second > steep_distance; };
+    return std::ranges::any_of(attempts_around(ordered, closest, 2), is_far);
+  }
+
+  // The attempt at `centre`, and up to `radius` others on each side of it.
+  [[nodiscard]] static std::span<const PlanAttempt> attempts_around(std::span<const PlanAttempt> ordered,
+                                                                    std::size_t centre, std::size_t radius) {
+    const std::size_t begin = centre - std::min(centre, radius);
+    const std::size_t end = std::min(centre + radius + 1, ordered.size());
+    return ordered.subspan(begin, end - begin);
   }
 
   // The geometric mean of two values; absent if one is negative, or if both are next to 0.
-  [[nodiscard]] std::optional<config::Value> far_middle(const PlanAttempt& one, const PlanAttempt& other) const {
-    const auto [low, high] = std::minmax(one.number, other.number);
-    if (low < 0 || high <= (1 + kPlanTolerance) * kSmallestPlanNumber) return std::nullopt;
+  [[nodiscard]] std::optional<config::Value> geometric_middle(const PlanAttempt& left, const PlanAttempt& right) const {
+    const auto [low, high] = std::minmax(left.number, right.number);
+    const bool are_next_to_zero = high <= (1 + kPlanTolerance) * kSmallestPlanNumber;
+    if (low < 0 || are_next_to_zero) return std::nullopt;
     config::AxisConfig axis = axis_of_plan(plan_);
     config::RangeConfig& range = axis.range.value();
     range.from = config::value_like(std::max(low, kSmallestPlanNumber), plan_.to);
@@ -346,16 +498,28 @@ class PlanSearch {
     return config::halfway(axis, range.from, range.to);
   }
 
+  // Narrows the interval between a value that meets the conditions and one that fails, and puts its ends into the
+  // result. If halving does not get there, it takes as many geometric means again before it gives up.
   void bisect(PlanAttempt meets, PlanAttempt fails) {
     for (int step = 0; !ends_bisection(plan_, meets.number, fails.number); ++step) {
+      const bool is_geometric = step >= kMostBisections;
       const std::optional<config::Value> middle =
-          step < kMostBisections ? middle_of(plan_, meets.value, fails.value) : far_middle(meets, fails);
-      result_.gave_up = step >= 2 * kMostBisections || (!middle && step >= kMostBisections);
+          is_geometric ? geometric_middle(meets, fails) : middle_of(plan_, meets.value, fails.value);
+      result_.gave_up = step >= 2 * kMostBisections || (is_geometric && !middle);
       if (!middle || result_.gave_up) break;
-      if (!attempt(*middle, next_middles(plan_, meets.value, fails.value, width_ / plan_.seeds))) break;
-      (result_.attempts.back().meets ? meets : fails) = result_.attempts.back();
+
+      // Fill the free threads with the values that the next steps may need.
+      const std::vector<config::Value> ahead = next_middles(plan_, meets.value, fails.value, width_ / plan_.seeds);
+      const bool has_runs = attempt(*middle, ahead);
+      if (!has_runs) break;
+      const PlanAttempt& tried = result_.attempts.back();
+      if (tried.meets) {
+        meets = tried;
+      } else {
+        fails = tried;
+      }
     }
-    if (result_.wanted.empty()) result_.outcome = PlanOutcome::found;
+    if (!lacks_runs()) result_.outcome = PlanOutcome::found;
     result_.meets = std::move(meets);
     result_.fails = std::move(fails);
   }
@@ -376,7 +540,8 @@ std::string_view name_of(PlanOutcome outcome) {
 }
 
 double PlanAttempt::lost_share() const {
-  return runs.empty() ? 0 : std::ranges::max(runs, {}, &PlanRun::lost_share).lost_share;
+  if (runs.empty()) return 0;
+  return std::ranges::max(runs, {}, &PlanRun::lost_share).lost_share;
 }
 
 std::string PlanAttempt::failure() const {
@@ -386,11 +551,15 @@ std::string PlanAttempt::failure() const {
 }
 
 std::vector<config::Value> first_values(const PlanConfig& plan) {
+  const config::Axis axis = config::make_axis(axis_of_plan(plan), plan.pointer);
   std::vector<config::Value> values;
-  for (const config::AxisPoint& point : config::make_axis(axis_of_plan(plan), plan.pointer).points)
-    if (const config::Value& value = point.changes.front().value;
-        values.empty() || config::number_in_base_unit(values.back()) != config::number_in_base_unit(value))
-      values.push_back(value);
+  for (const config::AxisPoint& point : axis.points) {
+    const config::Value& value = point.changes.front().value;
+    const bool is_repeated =
+        !values.empty() && config::number_in_base_unit(values.back()) == config::number_in_base_unit(value);
+    if (!is_repeated) values.push_back(value);
+  }
+  // Round all values but the two ends.
   for (std::size_t i = 1; i + 1 < values.size(); ++i)
     values[i] = rounded_between(plan, values[i], values[i - 1], values[i + 1]);
   if (plan.goal == PlanGoal::most) std::ranges::reverse(values);
@@ -413,14 +582,16 @@ PlanResult run_plan(const PlanConfig& plan, const config::Condition& condition, 
     return plan_values(subject, run, config);
   };
   std::size_t finished = journal.records().size();
-  // The number of values is not known in advance, so the share approaches 1 without reaching it.
+  // Reports the progress. The number of values is not known in advance, so the share approaches 1 without reaching it.
   const auto observer = [&](const TrialRecord& record, const Trial&) {
     constexpr double kUsualValues = 15;
-    const double values = static_cast<double>(++finished) / static_cast<double>(plan.seeds);
-    if (options.observer != nullptr)
-      options.observer->trial_finished(record, values / std::max(kUsualValues, values + 1));
+    ++finished;
+    if (options.observer == nullptr) return;
+    const double finished_values = static_cast<double>(finished) / static_cast<double>(plan.seeds);
+    const double expected_values = std::max(kUsualValues, finished_values + 1);
+    options.observer->trial_finished(record, finished_values / expected_values);
   };
-  SearchRuns runs{{&journal, options, measure, {}, observer}};
+  SearchRuns runs{{.journal = &journal, .options = options, .measure = measure, .observer = observer}};
   PlanResult result = PlanSearch{plan, condition, subject, runs, batch_width(options.threads)}.follow();
   journal.sync();
   return result;

@@ -18,11 +18,13 @@ std::span<const std::pair<std::string_view, PlanGoal>> enum_names(PlanGoal /*typ
 }
 
 NamedHash identity_of(const PlanConfig& plan) {
-  config::ValueBuilder builder;
+  // Leave out the digits. They only decide which values are tried, and the number of a run covers its value.
   PlanConfig question = plan;
-  question.digits.reset();  // The number of a run covers its value.
+  question.digits.reset();
+  config::ValueBuilder builder;
   PlanConfig::description().write(&question, builder);
-  return {"range, condition and seeds", fmt::format("{:016x}", hash_text(config::to_json(builder.take())))};
+  const std::string json = config::to_json(builder.take());
+  return {"range, condition and seeds", fmt::format("{:016x}", hash_text(json))};
 }
 
 const config::ObjectDescription& PlanConfig::description() {

@@ -22,36 +22,45 @@ constexpr double kLeastPromise = 1e-3;
 // Ends a search that was interrupted, or that has reached the end of its journal.
 struct RunsAreMissing : std::exception {};
 
-// The exploration ends after so many designs: a sixth of a grid that has five values for each range.
-std::size_t most_explored(const DesignSpace& space) {
-  constexpr double kValuesOfRange = 5, kShare = 1.0 / 6, kFewest = 64, kMost = 200;
+// Returns after how many designs the exploration ends: a sixth of a grid that has five values for each range.
+std::size_t max_explored_designs(const DesignSpace& space) {
+  constexpr double kValuesOfRange = 5;
+  constexpr double kShare = 1.0 / 6;
+  constexpr double kFewest = 64;
+  constexpr double kMost = 200;
   double cells = 1;
   for (const SearchAxis& axis : space.axes())
     cells *= axis.is_range() ? kValuesOfRange : static_cast<double>(axis.choices());
   return static_cast<std::size_t>(std::clamp(kShare * cells, kFewest, kMost));
 }
 
-// Points that differ from this one on one axis, spread over its whole length. Each pass has other ones.
+// Returns points that differ from the centre on one axis, spread over its whole length. Each pass has other ones.
 std::vector<DesignPoint> points_across(const DesignSpace& space, const DesignPoint& centre, std::size_t pass) {
   constexpr std::size_t kPerAxis = 8;
+  // Shift the grid by the golden ratio in each pass, so that its points fall between those of the earlier passes.
   const double offset = std::fmod(0.5 + std::numbers::phi * static_cast<double>(pass), 1);
   std::vector<DesignPoint> points;
-  for (std::size_t axis = 0; axis < centre.size(); ++axis)
+  for (std::size_t axis = 0; axis < centre.size(); ++axis) {
     for (std::size_t i = 0; i < kPerAxis; ++i) {
+      const double position = (static_cast<double>(i) + offset) / kPerAxis;
       DesignPoint point = centre;
-      point[axis] = space.axes()[axis].value_at((static_cast<double>(i) + offset) / kPerAxis);
-      if (points.empty() || point != points.back()) points.push_back(std::move(point));
+      point[axis] = space.axes()[axis].value_at(position);
+      const bool is_repeated = !points.empty() && point == points.back();
+      if (!is_repeated) points.push_back(std::move(point));
     }
+  }
   return points;
 }
 
 // The standard error of the mean of a metric.
 double error_of_mean(const Design& design, std::size_t metric) {
-  const double mean = design.mean(metric).value_or(0), count = static_cast<double>(design.runs.size());
+  const double mean = design.mean(metric).value_or(0);
+  const auto count = static_cast<double>(design.runs.size());
+  const std::vector<double> values = linearised(design.kind(metric), design.observations(metric));
   double squares = 0;
-  for (const double value : linearised(design.kind(metric), design.observations(metric)))
-    squares += std::pow(value - mean, 2);
-  return std::sqrt(squares / (count - 1) / count);
+  for (const double value : values) squares += std::pow(value - mean, 2);
+  const double variance = squares / (count - 1);
+  return std::sqrt(variance / count);
 }
 
 class SizingSearch {
@@ -77,6 +86,7 @@ class SizingSearch {
       if (is_met(goal_)) check(old_rules);
       conclude();
     } catch (const RunsAreMissing&) {
+      // Leave the result unfinished, with the best design so far.
       result_.chosen = best(goal_);
       result_.checks.clear();
     }
@@ -93,167 +103,238 @@ class SizingSearch {
 
   [[nodiscard]] bool is_met(const Goal& goal) const { return best_standing(goal).meets(); }
 
+  [[nodiscard]] bool was_tried(const DesignPoint& point) const {
+    return std::ranges::find(points_, point) != points_.end();
+  }
+
   void fill(const std::vector<WantedRuns>& wanted) {
-    if (!runs_->fill(goal_.layout, wanted)) throw RunsAreMissing{};
+    const bool has_all_runs = runs_->fill(goal_.layout, wanted);
+    if (!has_all_runs) throw RunsAreMissing{};
+  }
+
+  // Runs the other seeds of a design that has only its first.
+  void give_all_seeds(Design& design) {
+    fill({{.design = &design, .first = 1, .count = seeds_ - 1}});
+    design.has_all_seeds = true;
   }
 
   // Runs the first seed of the points that are new. Returns whether there were any.
   bool try_points(const std::vector<DesignPoint>& points) {
-    const std::size_t before = points_.size();
+    const std::size_t first_new = points_.size();
     for (const DesignPoint& point : points) {
-      if (std::ranges::find(points_, point) != points_.end()) continue;
+      if (was_tried(point)) continue;
       points_.push_back(point);
       Design& design = result_.designs.emplace_back(space_.design_at(point));
       design.refusal = sweep_->refusal_of(design.changes);
     }
+
+    // Run the new designs that the config accepts.
     std::vector<WantedRuns> wanted;
-    for (std::size_t i = before; i < points_.size(); ++i)
-      if (result_.designs[i].refusal.empty()) wanted.push_back({.design = &result_.designs[i]});
+    for (std::size_t i = first_new; i < points_.size(); ++i) {
+      Design& design = result_.designs[i];
+      if (design.refusal.empty()) wanted.push_back({.design = &design});
+    }
     fill(wanted);
-    for (const WantedRuns& one : wanted) one.design->has_all_seeds = seeds_ == 1;
+    for (const WantedRuns& filled : wanted) filled.design->has_all_seeds = seeds_ == 1;
     designs_run_ += wanted.size();
-    return points_.size() > before;
+    return points_.size() > first_new;
   }
 
-  // The useful work of each design is compared with that of the design that does most, so this reference needs all
-  // seeds. It is chosen by the first seed. If it does less under the other seeds, a few of its rivals get all seeds
-  // too.
+  // The useful work of a design under its first seed; 0 if the design has no result.
+  [[nodiscard]] double work_of_first_seed(const Design& design, const WorkMeasure& measure) const {
+    if (!criteria_of(goal_, design)) return 0;
+    const Design with_first_seed{.runs = {design.runs.front()}};
+    return with_first_seed.mean_work(measure);
+  }
+
+  // Gives all seeds to the design that does the most useful work, because the work of each design is compared with it.
+  // This reference is chosen by the first seed. If it does less under the other seeds, a few of its rivals get all
+  // seeds too.
   void measure_most_work(const WorkMeasure& measure) {
     constexpr double kLeastLead = 1.01;
-    const auto first_work = [&](const Design& design) {
-      return criteria_of(goal_, design) ? Design{.runs = {design.runs.front()}}.mean_work(measure) : 0;
-    };
-    for (;;) {
+    while (true) {
+      // Find the most work among the designs with all seeds, and the strongest rival among the others.
+      double max_first_work = 0;
+      double max_mean_work = 0;
       Design* rival = nullptr;
-      double of_rival = 0, most_first = 0, most_mean = 0;
+      double rival_work = 0;
       for (Design& design : result_.designs) {
-        const double work = first_work(design);
+        const double work = work_of_first_seed(design, measure);
         if (design.has_all_seeds && work > 0) {
-          most_first = std::max(most_first, work);
-          most_mean = std::max(most_mean, design.mean_work(measure));
-        } else if (work > of_rival) {
+          max_first_work = std::max(max_first_work, work);
+          max_mean_work = std::max(max_mean_work, design.mean_work(measure));
+        } else if (work > rival_work) {
           rival = &design;
-          of_rival = work;
+          rival_work = work;
         }
       }
       if (rival == nullptr) return;
-      if (of_rival <= kLeastLead * most_first) {
-        if (of_rival <= kLeastLead * most_mean || rivals_left_ == 0) return;
+
+      // A rival that leads under the first seed always gets all seeds. Of those that lead only the means, a few do.
+      const bool leads_first_seeds = rival_work > kLeastLead * max_first_work;
+      const bool leads_means = rival_work > kLeastLead * max_mean_work;
+      if (!leads_first_seeds) {
+        if (!leads_means || rivals_left_ == 0) return;
         --rivals_left_;
       }
-      fill({{.design = rival, .first = 1, .count = seeds_ - 1}});
-      rival->has_all_seeds = true;
+      give_all_seeds(*rival);
     }
   }
 
-  // The reference for useful work must not change once a design has been chosen.
+  // Gives all seeds to the designs that may be the best for this goal, and updates the reference for useful work.
   void complete(const Goal& goal) {
     complete_likely_designs(goal);
-    if (result_.chosen) return;
+    if (result_.chosen) return;  // The reference must not change once a design has been chosen.
     for (const Requirement& requirement : goal_.requirements)
       if (requirement.work) measure_most_work(*requirement.work);
     find_most_work(goal_, result_.designs);
-    complete_likely_designs(goal);
+    complete_likely_designs(goal);  // With the new reference, other designs may be the best.
   }
 
   // Gives all seeds to each design that may be better than the best one that has them, the most likely first.
   void complete_likely_designs(const Goal& goal) {
-    constexpr double kDeviations = 2;
-    while (seeds_ > 1) {
-      const SeedCorrection correction{goal_, result_.designs};
-      const Standing to_beat = best_standing(goal);
-      Design* next = nullptr;
-      Standing of_next;
-      for (Design& design : result_.designs) {
-        if (design.has_all_seeds || !(standing_of(goal, correction.estimate(design, kDeviations)) < to_beat)) continue;
-        if (const Standing expected = standing_of(goal, correction.estimate(design)); expected < of_next) {
-          next = &design;
-          of_next = expected;
-        }
-      }
-      if (next == nullptr) return;
-      fill({{.design = next, .first = 1, .count = seeds_ - 1}});
-      next->has_all_seeds = true;
-    }
+    if (seeds_ <= 1) return;
+    while (Design* const challenger = likeliest_challenger(goal)) give_all_seeds(*challenger);
   }
 
+  // Of the designs that lack seeds and may beat the best one, returns that with the best estimate. Null if none may.
+  [[nodiscard]] Design* likeliest_challenger(const Goal& goal) {
+    constexpr double kDeviations = 2;
+    const SeedCorrection correction{goal_, result_.designs};
+    const Standing to_beat = best_standing(goal);
+    Design* likeliest = nullptr;
+    Standing of_likeliest;
+    for (Design& design : result_.designs) {
+      if (design.has_all_seeds) continue;
+      const Standing optimistic = standing_of(goal, correction.estimate(design, kDeviations));
+      const bool may_be_better = optimistic < to_beat;
+      if (!may_be_better) continue;
+      const Standing expected = standing_of(goal, correction.estimate(design));
+      if (expected < of_likeliest) {
+        likeliest = &design;
+        of_likeliest = expected;
+      }
+    }
+    return likeliest;
+  }
+
+  // Tries the best design with each neighbouring choice on each axis. Returns whether any of these points was new.
   bool try_neighbouring_choices() {
     const std::optional<std::size_t> leader = best(goal_);
     if (!leader) return false;
+    const DesignPoint& centre = points_[*leader];
     std::vector<DesignPoint> points;
-    for (std::size_t axis = 0; axis < space_.axes().size(); ++axis)
-      for (const double value : space_.axes()[axis].neighbours(points_[*leader][axis]))
-        points.emplace_back(points_[*leader])[axis] = value;
-    const bool are_new = try_points(points);
+    for (std::size_t axis = 0; axis < space_.axes().size(); ++axis) {
+      for (const double value : space_.axes()[axis].neighbours(centre[axis])) {
+        points.push_back(centre);
+        points.back()[axis] = value;
+      }
+    }
+    const bool has_new_points = try_points(points);
     complete(goal_);
-    return are_new;
+    return has_new_points;
   }
 
+  // Tries points that are spread over the whole space. If the config refuses them all, it tries a cell of the sweep
+  // that is known to be valid.
   void try_first_points() {
-    const std::size_t axes = space_.axes().size();
+    const std::size_t axis_count = space_.axes().size();
+    const std::size_t point_count = 2 * axis_count + kDesignsAtOnce;
     std::vector<DesignPoint> points;
-    while (points.size() < 2 * axes + kDesignsAtOnce) points.push_back(space_.next_point());
+    while (points.size() < point_count) points.push_back(space_.next_point());
     try_points(points);
     if (designs_run_ == 0) {
-      DesignPoint valid;
-      for (std::size_t axis = 0; axis < axes; ++axis)
-        valid.push_back(space_.axes()[axis].value_of(sweep_->points(sweep_->valid_cell())[axis]));
-      try_points({valid});
+      const std::vector<std::size_t> valid_cell = sweep_->points(sweep_->valid_cell());
+      DesignPoint valid_point;
+      for (std::size_t axis = 0; axis < axis_count; ++axis)
+        valid_point.push_back(space_.axes()[axis].value_of(valid_cell[axis]));
+      try_points({valid_point});
     }
     complete(goal_);
   }
 
+  // The points that the guide proposes together.
+  struct ProposedBatch {
+    std::vector<DesignPoint> points;
+    double first_promise = 0;
+  };
+
+  [[nodiscard]] ProposedBatch propose_batch() {
+    guide_.learn(points_, result_.designs);
+    ProposedBatch batch;
+    while (batch.points.size() < kDesignsAtOnce) {
+      const std::optional<DesignGuide::Proposal> proposal = guide_.propose(goal_);
+      if (!proposal) break;
+      if (batch.points.empty()) batch.first_promise = proposal->promise;
+      batch.points.push_back(proposal->point);
+    }
+    return batch;
+  }
+
+  // Runs the designs that promise most, batch after batch, until they promise little or the budget is used up.
   void explore() {
-    constexpr std::size_t kFewestPerAxis = 8, kQuietBatches = 2;
+    constexpr std::size_t kFewestPerAxis = 8;
+    constexpr std::size_t kQuietBatches = 2;
     try_first_points();
-    const std::size_t most = most_explored(space_);
-    // Designs that the config refuses cost no run, but the models grow with them.
-    for (std::size_t quiet = 0; designs_run_ < most && points_.size() < 2 * most;) {
-      if (quiet >= kQuietBatches && designs_run_ >= kFewestPerAxis * space_.axes().size()) {
-        if (!try_neighbouring_choices()) return;
-        quiet = kQuietBatches - 1;
+    const std::size_t min_runs = kFewestPerAxis * space_.axes().size();
+    const std::size_t max_runs = max_explored_designs(space_);
+    // Limit the points as well. Designs that the config refuses cost no run, but the models grow with them.
+    const std::size_t max_points = 2 * max_runs;
+    std::size_t quiet_batches = 0;  // the last batches in a row that promised little
+    while (designs_run_ < max_runs && points_.size() < max_points) {
+      const bool has_converged = quiet_batches >= kQuietBatches && designs_run_ >= min_runs;
+      if (has_converged) {
+        // End here, unless the best design has untried neighbours. After those, the guide gets one more batch.
+        const bool has_new_neighbours = try_neighbouring_choices();
+        if (!has_new_neighbours) return;
+        quiet_batches = kQuietBatches - 1;
       }
-      guide_.learn(points_, result_.designs);
-      std::vector<DesignPoint> points;
-      while (points.size() < kDesignsAtOnce) {
-        const std::optional<DesignGuide::Proposal> proposal = guide_.propose(goal_);
-        if (!proposal) break;
-        if (points.empty()) quiet = proposal->promise < kLeastPromise ? quiet + 1 : 0;
-        points.push_back(proposal->point);
-      }
-      if (!try_points(points)) return;
+      const ProposedBatch batch = propose_batch();
+      const bool has_new_points = try_points(batch.points);
+      if (!has_new_points) return;
+      const bool is_quiet = batch.first_promise < kLeastPromise;
+      quiet_batches = is_quiet ? quiet_batches + 1 : 0;
       complete(goal_);
     }
     try_neighbouring_choices();
   }
 
-  // Moves the best design in one direction of a range. The step grows while that gains, and then shrinks again.
+  // Moves the best design in one direction of a range, until the finest step gains nothing. The move grows while it
+  // gains. After a move without a gain, it shrinks back to the finest step.
   void slide(const Goal& goal, std::size_t axis, double direction) {
     constexpr double kGrowth = 3;
     constexpr int kGainsBeforeGrowth = 2;
-    int gains_to_wait = 0;  // with the finest step, before it may grow again
-    for (double steps = 1;;) {
+    double steps = 1;       // the length of the move, in finest steps
+    int gains_to_wait = 0;  // so many moves of one step must gain before the move may grow again
+    while (true) {
       const std::optional<std::size_t> leader = best(goal);
       if (!leader) return;
       DesignPoint point = points_[*leader];
       point[axis] = space_.axes()[axis].moved(point[axis], direction * steps);
       try_points({point});
       complete(goal);
-      const bool gains = best(goal) != leader;
-      if (!gains && steps == 1) return;
-      if (!gains) gains_to_wait = kGainsBeforeGrowth;
-      if (gains_to_wait > 0 && steps == 1) --gains_to_wait;
+
+      const bool has_gained = best(goal) != leader;
+      const bool is_finest_step = steps == 1;
+      if (!has_gained) {
+        if (is_finest_step) return;
+        gains_to_wait = kGainsBeforeGrowth;
+      } else if (is_finest_step && gains_to_wait > 0) {
+        --gains_to_wait;
+      }
       steps = gains_to_wait > 0 ? std::ceil(steps / 2) : steps * kGrowth;
     }
   }
 
   void slide_along_ranges(const Goal& goal) {
-    for (std::size_t axis = 0; axis < space_.axes().size(); ++axis)
-      for (const double direction : {-1.0, 1.0})
-        if (space_.axes()[axis].is_range()) slide(goal, axis, direction);
+    for (std::size_t axis = 0; axis < space_.axes().size(); ++axis) {
+      if (!space_.axes()[axis].is_range()) continue;
+      for (const double direction : {-1.0, 1.0}) slide(goal, axis, direction);
+    }
   }
 
-  // A move along one range can create slack for another. Further passes would only make tiny steps along a limit.
+  // Slides the best design along all ranges twice, because a move along one range can create slack for another. Further
+  // passes would only make tiny steps along a limit.
   void polish(const Goal& goal) {
     constexpr int kMostPasses = 2;
     for (int pass = 0; pass < kMostPasses; ++pass) slide_along_ranges(goal);
@@ -262,125 +343,157 @@ class SizingSearch {
   // Runs a few designs that promise most for goals with other limits.
   void search_briefly(const std::vector<Goal>& goals) {
     constexpr int kPasses = 4;
-    constexpr double kPromiseWorthTelling = 5 * kLeastPromise;
+    constexpr double kMinBriefPromise = 5 * kLeastPromise;
     for (int pass = 0; pass < kPasses; ++pass) {
       guide_.learn(points_, result_.designs);
       std::vector<DesignPoint> points;
-      for (const Goal& goal : goals)
-        if (const auto proposal = guide_.propose(goal); proposal && proposal->promise >= kPromiseWorthTelling)
-          points.push_back(proposal->point);
-      if (!try_points(points)) break;
+      for (const Goal& goal : goals) {
+        const std::optional<DesignGuide::Proposal> proposal = guide_.propose(goal);
+        if (proposal && proposal->promise >= kMinBriefPromise) points.push_back(proposal->point);
+      }
+      const bool has_new_points = try_points(points);
+      if (!has_new_points) break;
     }
     for (const Goal& goal : goals) complete(goal);
     complete(goal_);
   }
 
-  // A figure can jump, for example where one slow miner decides. The fitted models and short moves miss a better
-  // design beyond such a jump, so this tries distant designs.
-  // To say wrongly that no design meets the goal is the worst answer, so the search then goes on for longer.
+  // Tries designs that are far from the best one, and goes on from a better one. A figure can jump, for example where
+  // one slow miner decides. The fitted models and short moves miss a better design beyond such a jump.
   void widen() {
     constexpr std::size_t kMostPasses = 8;
+    const std::size_t max_explored = max_explored_designs(space_);
     for (std::size_t pass = 0; pass < kMostPasses; ++pass) {
       const std::optional<std::size_t> leader = best(goal_);
       if (!leader) return;
       std::vector<DesignPoint> points = points_across(space_, points_[*leader], pass);
-      std::erase_if(points, [&](const DesignPoint& one) { return std::ranges::find(points_, one) != points_.end(); });
-      const std::size_t most = is_met(goal_) ? 3 * most_explored(space_) / 2 : 3 * most_explored(space_);
-      if (designs_run_ + points.size() > most) return;
+      std::erase_if(points, [this](const DesignPoint& point) { return was_tried(point); });
+
+      // Allow twice the runs while no design meets the goal. To say wrongly that none does is the worst answer.
+      const std::size_t max_runs = is_met(goal_) ? 3 * max_explored / 2 : 3 * max_explored;
+      if (designs_run_ + points.size() > max_runs) return;
       try_points(points);
       complete(goal_);
-      if (is_met(goal_) && best(goal_) == leader) return;
+
+      const bool has_leader_held = is_met(goal_) && best(goal_) == leader;
+      if (has_leader_held) return;
       search_briefly({goal_});
       if (best(goal_) != leader) polish(goal_);
     }
   }
 
-  // The models are rough away from the best design. Another limit is often met by moving one range about as far.
+  // Tries the best design with each range moved about as far as the limits of these goals have moved. That often meets
+  // such a limit, while the models are rough away from the best design.
   void try_nearby_designs(const std::vector<Goal>& goals) {
     const std::optional<std::size_t> leader = best(goal_);
     if (!leader || goals.empty()) return;
+    const DesignPoint& centre = points_[*leader];
     std::vector<DesignPoint> points;
-    for (std::size_t axis = 0; axis < space_.axes().size(); ++axis)
-      for (const double share : {-1.5 * kLimitStep, -kLimitStep, kLimitStep, 1.5 * kLimitStep})
-        if (const SearchAxis& range = space_.axes()[axis]; range.is_range())
-          points.emplace_back(points_[*leader])[axis] =
-              range.value_at(range.position(points_[*leader][axis] * (1 + share)));
+    for (std::size_t axis = 0; axis < space_.axes().size(); ++axis) {
+      const SearchAxis& range = space_.axes()[axis];
+      if (!range.is_range()) continue;
+      for (const double share : {-1.5 * kLimitStep, -kLimitStep, kLimitStep, 1.5 * kLimitStep}) {
+        // Going through the position rounds the value, and keeps it within the range.
+        const double position = range.position(centre[axis] * (1 + share));
+        points.push_back(centre);
+        points.back()[axis] = range.value_at(position);
+      }
+    }
     try_points(points);
     for (const Goal& goal : goals) complete(goal);
     complete(goal_);
   }
 
+  // Searches briefly with each written limit a tenth looser and tighter, so that the answer can say what it costs.
   void try_other_limits() {
     std::vector<Goal> goals;
-    for (std::size_t i = 0; i < goal_.requirements.size(); ++i)
-      for (const double share : {kLimitStep, -kLimitStep})
-        if (!goal_.requirements[i].is_implied) goals.push_back(goal_.loosened(i, share));
+    for (std::size_t i = 0; i < goal_.requirements.size(); ++i) {
+      if (goal_.requirements[i].is_implied) continue;
+      for (const double share : {kLimitStep, -kLimitStep}) goals.push_back(goal_.loosened(i, share));
+    }
     search_briefly(goals);
     try_nearby_designs(goals);
-    // A design that the models have proposed for another limit may be far from the best one for it.
-    for (const Goal& goal : goals)
-      if (is_met(goal) && best(goal) != best(goal_) && designs_run_ < 2 * most_explored(space_))
-        slide_along_ranges(goal);
+
+    // Refine each answer that differs from the main one. A design that the models have proposed for another limit may
+    // be far from the best one for it.
+    const std::size_t max_runs = 2 * max_explored_designs(space_);
+    for (const Goal& goal : goals) {
+      const bool has_other_answer = is_met(goal) && best(goal) != best(goal_);
+      if (has_other_answer && designs_run_ < max_runs) slide_along_ranges(goal);
+    }
     complete(goal_);
   }
 
-  // Searches again with stricter limits. Each limit moves by the difference between the study's seeds and the new ones,
-  // plus `errors` standard errors.
+  // Searches again with stricter limits, and returns the best design for them. Each limit that has failed the check
+  // moves by the difference between the study's seeds and the new ones, plus `errors` standard errors.
   std::optional<std::size_t> with_more_slack(Goal& stricter, const DesignCheck& failed, double errors) {
-    const std::optional<Criteria> fresh = criteria_of(goal_, failed.design);
-    const std::optional<Criteria> searched = criteria_of(goal_, result_.designs[failed.index]);
-    if (!fresh || !searched) return std::nullopt;
+    const std::optional<Criteria> on_new_seeds = criteria_of(goal_, failed.design);
+    const std::optional<Criteria> on_old_seeds = criteria_of(goal_, result_.designs[failed.index]);
+    if (!on_new_seeds || !on_old_seeds) return std::nullopt;
     const Sample sample = sample_of(goal_, failed.design);
     for (std::size_t i = 0; i < goal_.requirements.size(); ++i) {
-      if (sample.constraints[i].ruling() > failed.ruling) continue;
+      const bool fares_better_than_design = sample.constraints[i].ruling() > failed.ruling;
+      if (fares_better_than_design) continue;
       const Requirement& requirement = goal_.requirements[i];
-      const double slack = std::abs((*fresh)[i + 1] - (*searched)[i + 1]) +
-                           (requirement.work ? 0 : errors * error_of_mean(failed.design, requirement.figure.metric));
-      stricter = stricter.with_limit(i, requirement.condition.limit + (requirement.is_upper_limit() ? -slack : slack));
+      const std::size_t criterion = i + 1;  // Criterion 0 is the objective.
+      double slack = std::abs((*on_new_seeds)[criterion] - (*on_old_seeds)[criterion]);
+      if (!requirement.work) slack += errors * error_of_mean(failed.design, requirement.figure.metric);
+      const double shift = requirement.is_upper_limit() ? -slack : slack;
+      stricter = stricter.with_limit(i, requirement.condition.limit + shift);
     }
     search_briefly({stricter});
     if (is_met(stricter)) polish(stricter);
     return best(stricter);  // If no design leaves that much slack, the closest one may still hold.
   }
 
+  // Tries the point with a margin on each of its time limits, and returns the index of that design.
   std::size_t with_longer_limits(DesignPoint point) {
     for (std::size_t axis = 0; axis < point.size(); ++axis) point[axis] = space_.axes()[axis].with_margin(point[axis]);
     try_points({point});
-    return static_cast<std::size_t>(std::ranges::find(points_, point) - points_.begin());
+    const auto found = std::ranges::find(points_, point);
+    return static_cast<std::size_t>(found - points_.begin());
   }
 
+  // Lets the judge test the chosen design on new seeds, and proposes a safer design after each test that fails.
   void check(const std::optional<JudgeRules>& old_rules) {
     constexpr std::uint64_t kFewestSeeds = 3;
     constexpr double kErrorsOfSlack = 4;
     Goal stricter = goal_;
     const auto config = [this](std::size_t index) { return sweep_->config_with(result_.designs[index].changes); };
     const auto add_runs = [this](std::size_t, Design& design, SeedRange seeds, Hardware hardware) {
-      return runs_->fill(goal_.layout, {{{&design, seeds.first, seeds.count, hardware}}});
+      const WantedRuns wanted{.design = &design, .first = seeds.first, .count = seeds.count, .hardware = hardware};
+      return runs_->fill(goal_.layout, {&wanted, 1});
     };
     const auto propose = [&](const DesignCheck& failed) -> std::optional<std::size_t> {
-      const bool is_late =
-          !failed.slower.runs.empty() && ruling_on(sample_of(goal_, failed.design)) == Ruling::confirmed;
-      if (is_late || failed.ruling == Ruling::no_margin) return with_longer_limits(points_[failed.index]);
+      const bool has_slower_runs = !failed.slower.runs.empty();
+      const bool fails_only_if_slower =
+          has_slower_runs && ruling_on(sample_of(goal_, failed.design)) == Ruling::confirmed;
+      if (fails_only_if_slower || failed.ruling == Ruling::no_margin) return with_longer_limits(points_[failed.index]);
       return with_more_slack(stricter, failed, old_rules ? 1 : kErrorsOfSlack);
     };
-    const SeedRange seeds{seeds_, std::clamp(seeds_, kFewestSeeds, kMostNewSeeds)};
     SearchRuns* const long_runs = varies_rounds(sweep_->axes()) ? nullptr : &runs_->search_runs();
-    if (!check_designs(goal_, seeds, {config, add_runs, propose, old_rules, long_runs}, result_))
-      throw RunsAreMissing{};
+    const DesignTools tools{
+        .config = config, .fill = add_runs, .propose = propose, .old_rules = old_rules, .long_runs = long_runs};
+    const SeedRange new_seeds{.first = seeds_, .count = std::clamp(seeds_, kFewestSeeds, kMostNewSeeds)};
+    const bool has_all_runs = check_designs(goal_, new_seeds, tools, result_);
+    if (!has_all_runs) throw RunsAreMissing{};
   }
 
-  // As in the search of one field, a design is at a bound if the ends of the ranges stop it, and no condition does.
+  // Sets the outcome, and lists the ranges at whose end the chosen design lies.
   void conclude() {
     result_.outcome = PlanOutcome::out_of_reach;
     if (!result_.chosen) return;
     const std::vector<SearchAxis>& axes = space_.axes();
+    const DesignPoint& point = points_[*result_.chosen];
     for (std::size_t axis = 0; axis < axes.size(); ++axis)
-      if (axes[axis].is_at_end(points_[*result_.chosen][axis])) result_.axes_at_end.push_back(axis);
-    const std::optional<Criteria> chosen = criteria_of(goal_, result_.designs[*result_.chosen]);
-    if (!chosen || !standing_of(goal_, chosen).meets()) return;
-    const bool is_at_bound = !result_.axes_at_end.empty() &&
-                             std::ssize(result_.axes_at_end) == std::ranges::count_if(axes, &SearchAxis::is_range) &&
-                             std::ranges::none_of(trade_offs_of(goal_, result_), &TradeOff::binds);
+      if (axes[axis].is_at_end(point[axis])) result_.axes_at_end.push_back(axis);
+    const std::optional<Criteria> criteria = criteria_of(goal_, result_.designs[*result_.chosen]);
+    if (!criteria || !standing_of(goal_, criteria).meets()) return;
+
+    // As in the search of one field, a design is at a bound if the ends of the ranges stop it, and no condition does.
+    const auto range_count = std::ranges::count_if(axes, &SearchAxis::is_range);
+    const bool is_at_all_ends = range_count > 0 && std::ssize(result_.axes_at_end) == range_count;
+    const bool is_at_bound = is_at_all_ends && std::ranges::none_of(trade_offs_of(goal_, result_), &TradeOff::binds);
     result_.outcome = is_at_bound ? PlanOutcome::at_bound : PlanOutcome::found;
   }
 

@@ -9,7 +9,8 @@
 namespace stakemine::study {
 namespace {
 
-constexpr double kUsualWeight = 0.3, kLeastVariance = 1e-12;
+constexpr double kUsualWeight = 0.3;
+constexpr double kLeastVariance = 1e-12;
 
 // The sum of products over the length of the first list.
 double dot_product(const std::vector<double>& shorter, const std::vector<double>& longer) {
@@ -22,66 +23,91 @@ Surrogate::Surrogate(std::vector<bool> is_unordered) : is_unordered_(std::move(i
   for (const bool unordered : is_unordered_) weights_.push_back(unordered ? kUsualWeight : 1);
 }
 
-double Surrogate::correlation(const Position& one, const Position& other) const {
+double Surrogate::correlation(const Position& first, const Position& second) const {
   double squares = 0;
-  for (std::size_t i = 0; i < one.size(); ++i) {
-    const double gap = one[i] - other[i];
-    if (gap != 0) squares += weights_[i] * (is_unordered_[i] ? 1 : gap * gap);
+  for (std::size_t i = 0; i < first.size(); ++i) {
+    const double gap = first[i] - second[i];
+    if (gap == 0) continue;
+    const double squared_gap = is_unordered_[i] ? 1 : gap * gap;
+    squares += weights_[i] * squared_gap;
   }
   const double distance = std::sqrt(5 * squares);
   return (1 + distance + distance * distance / 3) * std::exp(-distance);
 }
 
 std::vector<double> Surrogate::whitened(const Position& position, std::size_t count) const {
+  // Use forward substitution, since L is lower triangular.
   std::vector<double> solved;
-  solved.reserve(count + 1);
-  for (std::size_t i = 0; i < count; ++i)
-    solved.push_back((correlation(position, positions_[i]) - dot_product(solved, factor_[i])) / factor_[i][i]);
+  solved.reserve(count + 1);  // extend_factor() appends the diagonal.
+  for (std::size_t i = 0; i < count; ++i) {
+    const std::vector<double>& row = factor_[i];
+    const double remainder = correlation(position, positions_[i]) - dot_product(solved, row);
+    solved.push_back(remainder / row[i]);
+  }
   return solved;
 }
 
 void Surrogate::extend_factor() {
   const std::size_t next = factor_.size();
   std::vector<double> row = whitened(positions_[next], next);
-  const double diagonal = std::sqrt(std::max(noise_, 1 + noise_ - dot_product(row, row)));
-  residuals_.push_back((values_[next] - mean_ - dot_product(row, residuals_)) / diagonal);
+  // The earlier observations leave this share of the variance unexplained. Only rounding can take it below the noise.
+  const double unexplained = 1 + noise_ - dot_product(row, row);
+  const double diagonal = std::sqrt(std::max(noise_, unexplained));
+  const double prediction_error = values_[next] - mean_ - dot_product(row, residuals_);
+  residuals_.push_back(prediction_error / diagonal);
   row.push_back(diagonal);
   factor_.push_back(std::move(row));
 }
 
-// The variance is its maximum-likelihood estimate. The logarithm of each weight has a normal prior with a standard
-// deviation of 2.
 double Surrogate::factorise() {
-  constexpr double kTwiceThePriorsVariance = 8;
   factor_.clear();
   residuals_.clear();
   while (factor_.size() < values_.size()) extend_factor();
+
+  // Take the maximum-likelihood estimate of the variance.
   const auto count = static_cast<double>(values_.size());
   variance_ = std::max(kLeastVariance, dot_product(residuals_, residuals_) / count);
-  double density = -count / 2 * std::log(variance_);
-  for (const std::vector<double>& row : factor_) density -= std::log(row.back());
-  for (const double weight : weights_)
-    density -= std::pow(std::log(weight / kUsualWeight), 2) / kTwiceThePriorsVariance;
-  return density;
+
+  // The log-likelihood is −n/2 · log(variance) − log det L.
+  double log_density = -count / 2 * std::log(variance_);
+  for (const std::vector<double>& row : factor_) log_density -= std::log(row.back());
+
+  // Add the prior: the logarithm of each weight is normal, with a standard deviation of 2.
+  constexpr double kTwiceThePriorsVariance = 8;
+  for (const double weight : weights_) {
+    const double log_ratio = std::log(weight / kUsualWeight);
+    log_density -= std::pow(log_ratio, 2) / kTwiceThePriorsVariance;
+  }
+  return log_density;
 }
 
 void Surrogate::fit(std::vector<Position> positions, std::vector<double> values) {
-  constexpr double kWeightStep = 3, kLeastWeight = 1e-4, kMostWeight = 100;
-  constexpr double kNoiseStep = 10, kLeastNoise = 1e-6, kMostNoise = 0.1;
+  constexpr double kWeightStep = 3;
+  constexpr double kLeastWeight = 1e-4;
+  constexpr double kMostWeight = 100;
+  constexpr double kNoiseStep = 10;
+  constexpr double kLeastNoise = 1e-6;
+  constexpr double kMostNoise = 0.1;
+  constexpr std::size_t kFewObservations = 80;
   positions_ = std::move(positions);
   values_ = std::move(values);
   mean_ = std::accumulate(values_.begin(), values_.end(), 0.0) / static_cast<double>(values_.size());
-  double best = factorise();
-  // A few more observations hardly move the lengths, and trying others takes most of the time of a large search.
-  constexpr std::size_t kFewObservations = 80;
-  if (values_.size() > kFewObservations && 4 * values_.size() < 5 * tuned_with_) return;
+  double best_density = factorise();
+
+  // With many observations, keep the lengths until there are a quarter more. A few more hardly move the lengths, and
+  // trying others takes most of the time of a large search.
+  const bool has_grown_by_a_quarter = 4 * values_.size() >= 5 * tuned_with_;
+  if (values_.size() > kFewObservations && !has_grown_by_a_quarter) return;
   tuned_with_ = values_.size();
-  const auto improve = [&](double& parameter, double step, double least, double most) {
+
+  // Tries a parameter one step larger and then one step smaller, and keeps the first value that raises the density.
+  const auto improve = [&](double& parameter, double step, double low, double high) {
     const double before = parameter;
     for (const double tried : {before * step, before / step}) {
-      parameter = std::clamp(tried, least, most);
-      if (const double density = factorise(); density > best) {
-        best = density;
+      parameter = std::clamp(tried, low, high);
+      const double density = factorise();
+      if (density > best_density) {
+        best_density = density;
         return;
       }
     }
@@ -89,7 +115,7 @@ void Surrogate::fit(std::vector<Position> positions, std::vector<double> values)
   };
   for (double& weight : weights_) improve(weight, kWeightStep, kLeastWeight, kMostWeight);
   improve(noise_, kNoiseStep, kLeastNoise, kMostNoise);
-  factorise();
+  factorise();  // The factor may still be that of a rejected value.
 }
 
 void Surrogate::assume(const Position& position) {
@@ -100,8 +126,9 @@ void Surrogate::assume(const Position& position) {
 
 Surrogate::Prediction Surrogate::predict(const Position& position) const {
   const std::vector<double> solved = whitened(position, factor_.size());
-  return {.mean = mean_ + dot_product(solved, residuals_),
-          .deviation = std::sqrt(variance_ * std::max(kLeastVariance, 1 - dot_product(solved, solved)))};
+  const double mean = mean_ + dot_product(solved, residuals_);
+  const double unexplained_share = std::max(kLeastVariance, 1 - dot_product(solved, solved));
+  return {.mean = mean, .deviation = std::sqrt(variance_ * unexplained_share)};
 }
 
 }  // namespace stakemine::study

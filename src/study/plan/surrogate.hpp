@@ -13,7 +13,8 @@ class Surrogate {
  public:
   using Position = std::vector<double>;  ///< [axes] each in [0, 1]
   struct Prediction {
-    double mean = 0, deviation = 0;
+    double mean = 0;
+    double deviation = 0;
   };
 
   /// \param is_unordered [axes] whether all different positions on the axis are equally far apart.
@@ -28,11 +29,14 @@ class Surrogate {
   [[nodiscard]] Prediction predict(const Position& position) const;
 
  private:
-  [[nodiscard]] double correlation(const Position& one, const Position& other) const;
+  /// The Matérn 5/2 kernel.
+  [[nodiscard]] double correlation(const Position& first, const Position& second) const;
   /// Solves L x = k, where k has the correlations with the first `count` observations.
   [[nodiscard]] std::vector<double> whitened(const Position& position, std::size_t count) const;
+  /// Appends the row of the next observation to the Cholesky factor, and its residual.
   void extend_factor();
-  /// Returns the logarithm of the posterior density of the lengths, up to a constant.
+  /// Computes the Cholesky factor and the variance anew. Returns the logarithm of the posterior density of the lengths,
+  /// up to a constant.
   double factorise();
 
   std::vector<bool> is_unordered_;
@@ -40,8 +44,9 @@ class Surrogate {
   double noise_ = 1e-3;          // as a share of the variance
   std::vector<Position> positions_;
   std::vector<double> values_;
-  double mean_ = 0, variance_ = 0;
-  std::size_t tuned_with_ = 0;               // so many observations
+  double mean_ = 0;
+  double variance_ = 0;
+  std::size_t tuned_with_ = 0;               // the number of observations when fit() last moved the lengths
   std::vector<std::vector<double>> factor_;  // the rows of the Cholesky factor L
   std::vector<double> residuals_;            // L⁻¹ (values − mean)
 };

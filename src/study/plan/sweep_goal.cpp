@@ -16,11 +16,23 @@
 #include <fmt/core.h>
 
 namespace stakemine::study {
+namespace {
+
+// Whether the change replaces the exchange, or sets a "type" within it.
+bool may_set_exchange_type(const config::Override& change) {
+  if (change.path.front() != "exchange") return false;
+  return change.path.size() == 1 || change.path.back() == "type";
+}
+
+}  // namespace
 
 std::uint64_t Sweep::spread_cell(std::uint64_t index) const {
+  // Step through the cells by the golden section of their number, which spreads them evenly. The stride must be coprime
+  // to that number, so that it reaches every cell.
   auto stride = static_cast<std::uint64_t>(static_cast<double>(cell_count_) / std::numbers::phi);
   while (std::gcd(stride, cell_count_) != 1) ++stride;
-  return index % cell_count_ * stride % cell_count_;
+  const std::uint64_t steps = index % cell_count_;
+  return (steps * stride) % cell_count_;
 }
 
 std::vector<config::Override> Sweep::axis_changes(std::uint64_t cell) const {
@@ -33,14 +45,18 @@ experiment::ExperimentConfig Sweep::config_with(const std::vector<config::Overri
   config::Value document = base_;
   for (const config::Override& change : of_axes) config::apply_override(document, change);
   const std::string folder = std::filesystem::path{config_.base.path}.parent_path();
-  // The changes go through the config's reader, because only it adapts the counts of places to a new number of miners.
+
+  // If the changes resize groups in a network with places, let the config's reader apply them. Only it adapts the
+  // counts of the places to a new number of miners.
   const config::Value* const network = document.find("network");
   const bool has_places =
       network != nullptr && (network->find("regions") != nullptr || network->find("nodes") != nullptr);
-  experiment::ExperimentConfig made =
-      has_places && experiment::resizes_only_groups(of_axes)
-          ? experiment::read_config_text(config::to_json(base_), config_.base.path, folder, of_axes)
-          : experiment::read_config_value(document, config_.base.path, folder);
+  const bool must_adapt_places = has_places && experiment::resizes_only_groups(of_axes);
+  const auto read = [&] {
+    if (!must_adapt_places) return experiment::read_config_value(document, config_.base.path, folder);
+    return experiment::read_config_text(config::to_json(base_), config_.base.path, folder, of_axes);
+  };
+  experiment::ExperimentConfig made = read();
   if (!attack_baselines_) made.report.attack_baselines = false;
   return made;
 }
@@ -51,54 +67,73 @@ std::string Sweep::refusal_of(const std::vector<config::Override>& of_axes) cons
     return {};
   } catch (const UserError& error) {
     std::string line = error.lines().front();
-    if (const std::string file = config_.base.path + ":"; line.starts_with(file))
-      line.erase(0, line.find(' ', file.size()) + 1);
+    // Remove the file's name and the position that follows it, up to the next space.
+    const std::string file_prefix = config_.base.path + ":";
+    if (line.starts_with(file_prefix)) {
+      const std::size_t message_begin = line.find(' ', file_prefix.size()) + 1;
+      line.erase(0, message_begin);
+    }
     return line;
   }
 }
 
 bool Sweep::skips(std::uint64_t cell) const {
-  return config_.has_goal() && !make_cell_ && !refusal_of(axis_changes(cell)).empty();
+  if (!config_.has_goal() || make_cell_) return false;
+  const std::string refusal = refusal_of(axis_changes(cell));
+  return !refusal.empty();
 }
 
-// If the config refuses all of these cells, the file has a mistake, and the first cell's error names it.
+// Looks for a cell that the config accepts, among cells that are spread over the grid.
 void Sweep::find_valid_cell() {
   constexpr std::uint64_t kMostTried = 4096;
   for (std::uint64_t index = 0; index < std::min(cell_count_, kMostTried); ++index) {
     valid_cell_ = spread_cell(index);
     if (!skips(valid_cell_)) return;
   }
+  // Let the first cell throw its error. If the config refuses all of these cells, the file has a mistake, and that
+  // error names it.
   (void)config(0);
 }
 
+// Adds the figures that are needed to judge the goal to the metrics. It also refuses an axis that changes the seed.
 void Sweep::add_goal_metrics() {
-  const auto add = [&](std::string_view figure) {
+  const auto add_metric = [&](std::string_view figure) {
     const std::string path{figure.starts_with('/') ? figure.substr(1) : figure};
-    for (const MetricConfig& metric : config_.metrics)
-      if (metric.field == path || metric.field == "/" + path) return;
+    const auto has_path = [&](const MetricConfig& metric) {
+      return metric.field == path || metric.field == "/" + path;
+    };
+    if (std::ranges::any_of(config_.metrics, has_path)) return;
     MetricConfig& added = config_.metrics.emplace_back();
     added.field = path;
-    if (std::ranges::count(axes_, path, &config::Axis::name) > 0) added.name = "summary/" + path;
+    const bool is_name_of_axis = std::ranges::count(axes_, path, &config::Axis::name) > 0;
+    if (is_name_of_axis) added.name = "summary/" + path;
   };
-  add(config_.least.value_or(config_.most.value_or("")));
-  for (const std::string& text : config_.require.value_or(std::vector<std::string>{}))
-    add(config::figure_of_condition(text));
-  add("lost_share");
+
+  // Add the objective and the figures of the conditions.
+  const std::string objective = config_.least.value_or(config_.most.value_or(""));
+  add_metric(objective);
+  for (const std::string& condition : config_.require.value_or(std::vector<std::string>{}))
+    add_metric(config::figure_of_condition(condition));
+
+  // Add the figures that show whether a design has done all its work.
+  add_metric("lost_share");
   const experiment::ExperimentConfig valid = config(valid_cell_);
-  if (valid.privacy) add("rounds");  // A budget may end a run early.
-  if (valid.stop_when) add("stop_when/reached");
+  if (valid.privacy) add_metric("rounds");  // A budget may end a run early.
+  if (valid.stop_when) add_metric("stop_when/reached");
+
+  // Look at the fields that the axes change.
   bool may_have_tree = valid.exchange.is_tree();
   for (std::size_t i = 0; i < axes_.size(); ++i) {
     for (const config::Override& change : axes_[i].points.front().changes) {
-      may_have_tree = may_have_tree ||
-                      (change.path.front() == "exchange" && (change.path.size() == 1 || change.path.back() == "type"));
+      if (may_set_exchange_type(change)) may_have_tree = true;
       if (change.path.front() == "seed")
         throw UserError(fmt::format(R"({}: /axes/{}: a seed is no part of a design; remove it, and set "repetitions")",
                                     config_.file, i));
     }
   }
-  if (may_have_tree) add("tree/aggregators");
-  if (const std::string_view flop = objective_in_flop(*this); !flop.empty()) add(flop);
+  if (may_have_tree) add_metric("tree/aggregators");
+  const std::string_view flop_figure = objective_in_flop(*this);
+  if (!flop_figure.empty()) add_metric(flop_figure);
 }
 
 }  // namespace stakemine::study
