@@ -63,11 +63,11 @@ std::string choice_for(const Field& field, std::string_view name) {
   names.emplace(names.begin(), name);
   if (const FamilyBase* const family = family_of_field(field)) {
     const std::vector<std::string_view> members = family->names();
-    for (const std::string& one : names)
-      if (const auto found = find_spelling(members, one)) return std::string{members[*found]};
+    for (const std::string& candidate : names)
+      if (const auto found = find_spelling(members, candidate)) return std::string{members[*found]};
   } else if (const std::string text = field.type_text(); text.starts_with('"')) {  // It lists an enumeration.
-    for (const std::string& one : names)
-      if (text.find('"' + one + '"') != std::string::npos) return one;
+    for (const std::string& candidate : names)
+      if (text.find('"' + candidate + '"') != std::string::npos) return candidate;
   }
   return {};
 }

@@ -34,8 +34,9 @@ class FittingFields {
   // \param root may be null.
   FittingFields(const ObjectDescription* root, std::string_view pointer) : section_(section_of(pointer)) {
     if (root != nullptr) all_ = field_places(*root);
-    std::erase_if(all_,
-                  [&](const FieldPlace& one) { return !are_related_sections(section_, section_of(one.pointer)); });
+    std::erase_if(all_, [&](const FieldPlace& candidate) {
+      return !are_related_sections(section_, section_of(candidate.pointer));
+    });
   }
 
   [[nodiscard]] const Field* at(std::string_view pointer) const {
@@ -44,8 +45,9 @@ class FittingFields {
   }
 
   [[nodiscard]] std::string example_named(std::string_view name) const {
-    for (const FieldPlace& one : all_)
-      if (one.field->name() == name && !example_of_field(*one.field).empty()) return example_of_field(*one.field);
+    for (const FieldPlace& candidate : all_)
+      if (candidate.field->name() == name && !example_of_field(*candidate.field).empty())
+        return example_of_field(*candidate.field);
     return {};
   }
 
@@ -61,10 +63,10 @@ class FittingFields {
   // The first field of the section that accepts the name, or else the only such field of the related sections.
   [[nodiscard]] const FieldPlace* accepting(std::string_view name) const {
     std::vector<const FieldPlace*> others;
-    for (const FieldPlace& one : all_) {
-      if (choice_for(*one.field, name).empty()) continue;
-      if (section_of(one.pointer) == section_) return &one;
-      others.push_back(&one);
+    for (const FieldPlace& candidate : all_) {
+      if (choice_for(*candidate.field, name).empty()) continue;
+      if (section_of(candidate.pointer) == section_) return &candidate;
+      others.push_back(&candidate);
     }
     return others.size() == 1 ? others.front() : nullptr;
   }
@@ -175,7 +177,8 @@ class KeyHint {
     if (!synonym_here(key)) places = adjacent_places(key, *unknown_.section, unknown_.member, reader_);
     if (places.empty()) places = places_below(*unknown_.section, reader_.pointer(), key);
     if (key_here(key)) return places;
-    const bool are_absent = std::ranges::all_of(places, [this](const auto& one) { return is_in_absent_section(one); });
+    const bool are_absent =
+        std::ranges::all_of(places, [this](const auto& pointer) { return is_in_absent_section(pointer); });
     for (const std::string& name : synonyms_of(key)) {
       std::vector<std::string> others = places_below(*unknown_.section, reader_.pointer(), name);
       if (!others.empty() && (places.empty() || (are_absent && !fitting_.example_named(name).empty()))) return others;

@@ -30,22 +30,22 @@ class SpelledNumber final : public Field {
       : Field(name, text, options), member_(member), spelling_(spelling) {}
 
   void read(void* object, const Value& value, Reader& reader) const override {
-    T& own = *static_cast<T*>(object);
-    if (spelling_.has_word != nullptr) own.*spelling_.has_word = false;
-    if (!value.is_string()) return Codec<Number>::read(own.*member_, value, options(), reader);
+    T& owner = *static_cast<T*>(object);
+    if (spelling_.has_word != nullptr) owner.*spelling_.has_word = false;
+    if (!value.is_string()) return Codec<Number>::read(owner.*member_, value, options(), reader);
     const std::optional<double> number = spelling_.parse(value.string());
-    if (spelling_.has_word != nullptr) own.*spelling_.has_word = number.has_value();
-    if (!number && !unquoted(value).is_string()) return Codec<Number>::read(own.*member_, value, options(), reader);
+    if (spelling_.has_word != nullptr) owner.*spelling_.has_word = number.has_value();
+    if (!number && !unquoted(value).is_string()) return Codec<Number>::read(owner.*member_, value, options(), reader);
     if (number && options().range.contains(*number))
-      return Codec<Number>::read(own.*member_, Value{*number}, options(), reader);
+      return Codec<Number>::read(owner.*member_, Value{*number}, options(), reader);
     constexpr std::size_t kLongestShown = 60;
     reader.error(value,
                  config::quoted(value.string().substr(0, kLongestShown)) + " is not legal; expected " + type_text());
   }
   void write(const void* object, JsonWriter& writer) const override {
-    const T& own = *static_cast<const T*>(object);
-    if (spelling_.has_word != nullptr && own.*spelling_.has_word) return writer.string(spelling_.pattern);
-    Codec<Number>::write(own.*member_, options(), writer);
+    const T& owner = *static_cast<const T*>(object);
+    if (spelling_.has_word != nullptr && owner.*spelling_.has_word) return writer.string(spelling_.pattern);
+    Codec<Number>::write(owner.*member_, options(), writer);
   }
   [[nodiscard]] bool present(const void* object) const override {
     return Codec<Number>::present(static_cast<const T*>(object)->*member_);

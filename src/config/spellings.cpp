@@ -30,8 +30,8 @@ std::string common_form(std::string_view name) {
     if (letter != '_' && letter != '-' && letter != ' ')
       form += letter >= 'A' && letter <= 'Z' ? static_cast<char>(letter - 'A' + 'a') : letter;
   for (const auto& [british, american] : kAmerican)
-    if (const std::size_t place = form.find(british); place != std::string::npos)
-      form.replace(place, british.size(), american);
+    if (const std::size_t position = form.find(british); position != std::string::npos)
+      form.replace(position, british.size(), american);
   return form;
 }
 

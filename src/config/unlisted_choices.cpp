@@ -74,13 +74,15 @@ UnlistedChoices users_choices(const ObjectDescription& description, const void* 
 
 const UnlistedChoice* find_unlisted(const UnlistedChoices& choices, const std::string& pointer,
                                     const FamilyBase& family, std::string_view name) {
-  const auto fits = [&](const UnlistedChoice& one) { return one.family == &family && one.member->name == name; };
+  const auto fits = [&](const UnlistedChoice& choice) {
+    return choice.family == &family && choice.member->name == name;
+  };
   const bool is_in_table = family.index_of(name) < family.size();
   if (const auto here = choices.find(pointer); here != choices.end() && fits(here->second))
     return is_in_table && here->second.is_replaced ? nullptr : &here->second;
   if (is_in_table) return nullptr;
-  for (const auto& [place, one] : choices)
-    if (fits(one)) return &one;
+  for (const auto& [other_pointer, choice] : choices)
+    if (fits(choice)) return &choice;
   return nullptr;
 }
 

@@ -27,9 +27,9 @@ std::uint32_t latin_character(std::string_view name) {
       "eacute ecirc euml igrave iacute icirc iuml eth ntilde ograve oacute ocirc otilde ouml divide oslash ugrave "
       "uacute ucirc uuml yacute thorn yuml ";
   static_assert(std::ranges::count(kNames, ' ') == 0x100 - 0xA0 + 1);
-  const std::size_t place = kNames.find(fmt::format(" {} ", name));
-  if (place == std::string_view::npos || name.find(' ') != std::string_view::npos) return 0;
-  return 0xA0 + static_cast<std::uint32_t>(std::ranges::count(kNames.substr(0, place), ' '));
+  const std::size_t position = kNames.find(fmt::format(" {} ", name));
+  if (position == std::string_view::npos || name.find(' ') != std::string_view::npos) return 0;
+  return 0xA0 + static_cast<std::uint32_t>(std::ranges::count(kNames.substr(0, position), ' '));
 }
 
 // Empty unless the name is one of XML's five or of Latin-1, or the number of a character.

@@ -202,12 +202,12 @@ bool lists_links_between(const TableReader& table, EndColumns ends) {
 }  // namespace
 
 std::string_view GraphItem::text(std::string_view name) const {
-  for (const auto& [own, value] : attributes)
-    if (own == name) return value;
+  for (const auto& [attribute, value] : attributes)
+    if (attribute == name) return value;
   const std::string key = name_key(name);
   // The first letter spares most comparisons.
-  for (const auto& [own, value] : attributes)
-    if (!key.empty() && (own[0] | ' ') == (name[0] | ' ') && name_key(own) == key) return value;
+  for (const auto& [attribute, value] : attributes)
+    if (!key.empty() && (attribute[0] | ' ') == (name[0] | ' ') && name_key(attribute) == key) return value;
   return {};
 }
 

@@ -20,7 +20,7 @@ constexpr std::array kBlanks{" "sv,      "\t"sv,     "\0"sv,     "\x1A"sv,   "\u
 constexpr std::array<std::string_view, 16> kUsualMissingTexts{
     "NA", "N/A", "n/a", "na", "NaN", "nan", "NULL", "null", "None", "#N/A", "?", "-", ".", "--", "k.A.", "n.a."};
 
-// The last four are those of a German Excel.
+// A German Excel writes the last four of these errors.
 constexpr std::array<std::string_view, 14> kSpreadsheetErrors{"#N/A",  "#DIV/0!", "#VALUE!", "#REF!",  "#NAME?",
                                                               "#NUM!", "#NULL!",  "#SPILL!", "#CALC!", "#ERROR!",
                                                               "#NV",   "#WERT!",  "#BEZUG!", "#ZAHL!"};
@@ -43,7 +43,7 @@ bool is_of_word(char byte) {
 }
 
 std::string from_windows_1252(std::string_view text) {
-  // The characters 0x80 to 0x9F. All others have the numbers of Unicode.
+  // These are the characters 0x80 to 0x9F of Windows-1252. All others have the same numbers as in Unicode.
   constexpr std::u32string_view kOwn = U"€\uFFFD‚ƒ„…†‡ˆ‰Š‹Œ\uFFFDŽ\uFFFD\uFFFD‘’“”•–—˜™š›œ\uFFFDžŸ";
   static_assert(kOwn.size() == 32);
   std::string converted;
@@ -54,9 +54,9 @@ std::string from_windows_1252(std::string_view text) {
   return converted;
 }
 
-// The small letter without its accent.
+// Returns the small letter without its accent.
 char32_t plain_letter(char32_t letter) {
-  // The letters U+00C0 to U+017F; a space stands for those that have no plain form.
+  // These are the plain forms of the letters U+00C0 to U+017F. A space stands for a letter that has none.
   constexpr std::string_view kLatin =
       "aaaaaa ceeeeiiii nooooo ouuuuy  aaaaaa ceeeeiiii nooooo ouuuuy y"
       "aaaaaaccccccccddddeeeeeeeeeegggggggghhhhiiiiiiiiii  jjkk lllllll"
@@ -75,12 +75,13 @@ char32_t plain_letter(char32_t letter) {
 
 std::string_view trimmed(std::string_view text) noexcept {
   while (!text.empty() && !is_visible_ascii(text.front())) {
-    const auto* const blank = std::ranges::find_if(kBlanks, [&](auto one) { return text.starts_with(one); });
+    const auto* const blank =
+        std::ranges::find_if(kBlanks, [&](auto candidate) { return text.starts_with(candidate); });
     if (blank == kBlanks.end()) break;
     text.remove_prefix(blank->size());
   }
   while (!text.empty() && !is_visible_ascii(text.back())) {
-    const auto* const blank = std::ranges::find_if(kBlanks, [&](auto one) { return text.ends_with(one); });
+    const auto* const blank = std::ranges::find_if(kBlanks, [&](auto candidate) { return text.ends_with(candidate); });
     if (blank == kBlanks.end()) break;
     text.remove_suffix(blank->size());
   }

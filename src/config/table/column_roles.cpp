@@ -142,13 +142,13 @@ const RoleRule& rule_of(ColumnRole role) {
   return *std::ranges::find(kRoleRules, role, &RoleRule::role);
 }
 
-std::optional<std::size_t> place_in_list(std::string_view list, std::string_view key) {
+std::optional<std::size_t> index_in_list(std::string_view list, std::string_view key) {
   const std::vector<std::string_view> keys = listed_keys(list);
   const auto found = std::ranges::find(keys, key);
   return found == keys.end() ? std::nullopt : std::optional{static_cast<std::size_t>(found - keys.begin())};
 }
 
-// The keys of a name's words. A word such as "avg" is left out, also in "avgrtt".
+// Returns the keys of a name's words. A word such as "avg" is left out, also in "avgrtt".
 std::vector<std::string> meaningful_words(std::string_view name) {
   constexpr std::string_view kMeans = "average avg median mean p50";
   std::vector<std::string> words;
@@ -163,7 +163,7 @@ std::vector<std::string> meaningful_words(std::string_view name) {
   return words;
 }
 
-// "Avg. RTT (ms)" gives "rtt". For a measurement, "avg_ms" gives "avg".
+// Returns the key of a name without its unit: "Avg. RTT (ms)" gives "rtt". For a measurement, "avg_ms" gives "avg".
 std::string key_without_unit(std::string_view name, const RoleRule& rule) {
   const std::string_view fillers = rule.role == ColumnRole::length ? "in km m mi miles" : "in per k s sec second";
   const bool has_unit = rule.role == ColumnRole::length || !unit_in_name(name, rule.dimension).empty();
@@ -171,13 +171,13 @@ std::string key_without_unit(std::string_view name, const RoleRule& rule) {
     return name_key(words_of_name(name).front());
   std::string key;
   for (const std::string& word : meaningful_words(name))
-    if (!has_unit || (!place_in_list(fillers, word) && !in_base_unit(1, word, rule.dimension) &&
+    if (!has_unit || (!index_in_list(fillers, word) && !in_base_unit(1, word, rule.dimension) &&
                       !in_base_unit(1, word + "/s", rule.dimension)))
       key += word;
   return key;
 }
 
-// Short parts must be whole words, or "shipping" would be a ping.
+// Returns whether the words contain the part. A short part must be a whole word, or "shipping" would match "ping".
 bool has_part(const std::vector<std::string>& words, std::string_view part) {
   constexpr std::size_t kLongPart = 7;
   for (std::size_t i = 0; i < words.size(); ++i) {
@@ -187,7 +187,8 @@ bool has_part(const std::vector<std::string>& words, std::string_view part) {
   return false;
 }
 
-// "speed_mbps" is no speed of computing, and "upload_ms" no bandwidth.
+// Returns whether the name has a unit of another dimension. For example, "speed_mbps" is not a speed of computing, and
+// "upload_ms" is not a bandwidth.
 bool states_other_unit(std::string_view name, Dimension dimension) {
   if (dimension == Dimension::none || !unit_in_name(name, dimension).empty()) return false;
   return std::ranges::any_of(std::array{Dimension::duration, Dimension::bandwidth, Dimension::speed},
@@ -203,13 +204,13 @@ std::optional<Likelihood> likelihood_of(std::string_view name, const RoleRule& r
   const std::vector<std::string> words = meaningful_words(name);
   const std::string_view last_key = name.substr(name.rfind('.') + 1);  // JSON's nested keys are joined by full stops.
   for (const std::string& key : {name_key(name), key_without_unit(name, rule), name_key(last_key)})
-    if (const auto place = place_in_list(rule.usual, key);
-        place && (key.size() > 1 || has_unit || rule.role == ColumnRole::event_time))
-      return Likelihood{Fit::usual, *place, words_of_name(name).size()};
+    if (const auto rank = index_in_list(rule.usual, key);
+        rank && (key.size() > 1 || has_unit || rule.role == ColumnRole::event_time))
+      return Likelihood{Fit::usual, *rank, words_of_name(name).size()};
   if (speaks_against(name, rule.role)) return std::nullopt;
   const std::vector<std::string_view> parts = listed_keys(rule.parts);
-  for (std::size_t place = 0; place < parts.size(); ++place)
-    if (has_part(words, parts[place])) return Likelihood{Fit::part, place, words.size()};
+  for (std::size_t rank = 0; rank < parts.size(); ++rank)
+    if (has_part(words, parts[rank])) return Likelihood{Fit::part, rank, words.size()};
   const bool unit_suffices =
       rule.role == ColumnRole::speed || rule.role == ColumnRole::bandwidth || rule.role == ColumnRole::task_time;
   return has_unit && unit_suffices ? std::optional{Likelihood{Fit::unit, 0, words.size()}} : std::nullopt;
@@ -219,7 +220,7 @@ bool is_of_one_direction(std::string_view name) {
   return likelihood_of(name, rule_of(ColumnRole::upload)) || likelihood_of(name, rule_of(ColumnRole::download));
 }
 
-// The column whose name is the mark of an end, alone or with a word for a place.
+// Returns the column whose name is the mark of an end, alone or with a word for a place.
 std::optional<std::size_t> column_of_end(std::span<const std::string> names, std::string_view mark) {
   constexpr std::string_view kPlaces =
       "name node nodename region regionname site city host hostname location zone router server datacenter dc endpoint "
@@ -228,10 +229,10 @@ std::optional<std::size_t> column_of_end(std::span<const std::string> names, std
   for (std::size_t column = 0; column < names.size(); ++column) {
     const std::string key = name_key(names[column]);
     if (key == mark && mark.size() > 1) return column;
-    std::optional<std::size_t> place;
-    if (key.starts_with(mark)) place = place_in_list(kPlaces, key.substr(mark.size()));
-    if (!place && key.ends_with(mark)) place = place_in_list(kPlaces, key.substr(0, key.size() - mark.size()));
-    if (place && (!best || *place < best->first)) best = {*place, column};
+    std::optional<std::size_t> rank;
+    if (key.starts_with(mark)) rank = index_in_list(kPlaces, key.substr(mark.size()));
+    if (!rank && key.ends_with(mark)) rank = index_in_list(kPlaces, key.substr(0, key.size() - mark.size()));
+    if (rank && (!best || *rank < best->first)) best = {*rank, column};
   }
   return best ? std::optional{best->second} : std::nullopt;
 }
@@ -272,7 +273,7 @@ std::vector<std::string_view> listed_keys(std::string_view list) {
 
 bool speaks_against(std::string_view name, ColumnRole role) {
   return std::ranges::any_of(meaningful_words(name), [&](const std::string& word) {
-    return place_in_list(rule_of(role).excluded, word).has_value();
+    return index_in_list(rule_of(role).excluded, word).has_value();
   });
 }
 
@@ -302,7 +303,7 @@ std::optional<EndColumns> end_columns(std::span<const std::string> names) {
 
 bool has_listed_word(std::string_view name, std::string_view list) {
   return std::ranges::any_of(words_of_name(name),
-                             [&](const std::string& word) { return place_in_list(list, name_key(word)).has_value(); });
+                             [&](const std::string& word) { return index_in_list(list, name_key(word)).has_value(); });
 }
 
 bool is_name_of_round_trip(std::string_view name) {

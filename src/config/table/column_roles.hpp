@@ -61,32 +61,33 @@ struct ColumnMatch {
   bool is_usual = false;
 };
 
-/// The columns that may have the role, the most likely one first.
+/// Returns the columns that may have the role, the most likely one first.
 [[nodiscard]] std::vector<ColumnMatch> columns_for(std::span<const std::string> names, ColumnRole role);
-/// The first of these.
+/// Returns the most likely column for the role.
 [[nodiscard]] std::optional<std::size_t> column_for(std::span<const std::string> names, ColumnRole role);
-/// The first of these, if its name is a usual one.
+/// Returns the most likely column for the role, if its name is a usual one.
 [[nodiscard]] std::optional<std::size_t> usual_column_for(std::span<const std::string> names, ColumnRole role);
 
-/// Whether a word of the name, such as "limit" for a duration, says that the column has another role.
+/// Returns whether a word of the name, such as "limit" for a duration, says that the column has another role.
 [[nodiscard]] bool speaks_against(std::string_view name, ColumnRole role);
 
 /// Divides a list at its spaces.
 [[nodiscard]] std::vector<std::string_view> listed_keys(std::string_view list);
-/// Whether the name_key() of a word of the name is in such a list.
+/// Returns whether the name_key() of a word of the name is in such a list.
 [[nodiscard]] bool has_listed_word(std::string_view name, std::string_view list);
 
-/// Dimension::none for texts, stakes and lengths.
+/// Returns Dimension::none for texts, stakes and lengths.
 [[nodiscard]] Dimension dimension_of(ColumnRole role);
 
 struct EndColumns {
   std::size_t from = 0, to = 0;
 };
 
-/// The two ends of links or of measurements, such as "from" and "to", or "sending_region" and "receiving_region".
+/// Finds the columns with the two ends of links or of measurements, such as "from" and "to", or "sending_region" and
+/// "receiving_region".
 [[nodiscard]] std::optional<EndColumns> end_columns(std::span<const std::string> names);
 
-/// Whether a name such as "rtt_ms" or "ping" speaks of times there and back.
+/// Returns whether a name such as "rtt_ms" or "ping" speaks of times there and back.
 [[nodiscard]] bool is_name_of_round_trip(std::string_view name);
 
 }  // namespace stakemine::config

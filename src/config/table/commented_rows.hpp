@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Rows that begin with "#" and have all their fields. Such a row is either commented out, or begins with a name such
-/// as "#1". TableReader passes it on, because the answer depends on the kind of table.
+/// Handles rows that begin with "#" and have all their fields. Such a row is either commented out, or begins with a
+/// name such as "#1". TableReader passes it on, because the answer depends on the kind of table.
 #pragma once
 
 #include "stakemine/config/table_reader.hpp"
@@ -15,7 +15,8 @@
 
 namespace stakemine::config {
 
-/// Whether the current row begins with "#". A field in quotes is never a comment, and neither is a text from JSON.
+/// Returns whether the current row begins with "#". A field in quotes is never a comment, and neither is a text from
+/// JSON.
 [[nodiscard]] bool may_be_comment(const TableReader& table);
 
 /// Collects the lines of such rows for a reader that keeps them.

@@ -60,8 +60,8 @@ constexpr std::array kBinaryKinds{
     FileKind{"Rar!\x1A", "a RAR archive", "unpack it first: unrar x FILE"},
     FileKind{"\0\0\x08"sv, "an IDX file", R"(read it with the data of "type": "idx")"}};
 
-bool has_at(std::string_view text, std::size_t place, std::string_view part) {
-  return place <= text.size() && text.substr(place).starts_with(part);
+bool has_at(std::string_view text, std::size_t position, std::string_view part) {
+  return position <= text.size() && text.substr(position).starts_with(part);
 }
 
 std::string_view after_white_space(std::string_view text) {
@@ -80,7 +80,8 @@ bool is_libsvm_entry(std::string_view word) {
          word.find_first_not_of("+-.0123456789eE", colon + 1) == std::string_view::npos;
 }
 
-// The label and the first entries of the first line after any comments; empty unless all these are entries.
+// Returns the label and the first entries of the first line after any comments. The result is empty if a word after the
+// label is not an entry.
 std::vector<std::string_view> first_words_of_libsvm(std::string_view text) {
   constexpr std::size_t kEnoughEntries = 8;  // The text may end within a long line.
   while (text.starts_with('#')) text = after_white_space(text.substr(std::min(text.find('\n'), text.size())));
@@ -107,7 +108,7 @@ bool begins_like_libsvm(std::string_view text) {
 bool begins_like_libsvm_with_names(std::string_view text) {
   const std::vector<std::string_view> words = first_words_of_libsvm(text);
   if (words.size() < 3 || words.front().find_first_of(",;:\t") != std::string_view::npos) return false;
-  // A table may have times of day after a name.
+  // A table may have a time of day after a name, and such a time must not count as an entry.
   const auto may_be_clock = [](std::string_view word) { return word.size() <= 5 && word.find(':') + 3 == word.size(); };
   return !std::all_of(words.begin() + 1, words.end(), may_be_clock);
 }

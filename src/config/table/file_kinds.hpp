@@ -7,12 +7,12 @@
 
 namespace stakemine::config {
 
-/// "UTF-16LE", "UTF-16BE", "UTF-32LE" or "UTF-32BE"; empty for any other encoding.
+/// Returns "UTF-16LE", "UTF-16BE", "UTF-32LE" or "UTF-32BE", and an empty text for any other encoding.
 [[nodiscard]] std::string_view wide_encoding_of(std::string_view head);
 
-/// Whether the first line after any comments has a number, and then entries index:value.
+/// Returns whether the first line after any comments has a number, and then entries index:value.
 [[nodiscard]] bool begins_like_libsvm(std::string_view text);
-/// The same for a file whose labels may be words, such as "benign". It needs two entries.
+/// Works like begins_like_libsvm(), but accepts labels that are words, such as "benign". It needs two entries.
 [[nodiscard]] bool begins_like_libsvm_with_names(std::string_view text);
 
 /// \throws UserError that names the format and how to make CSV of it, if the file is not text.

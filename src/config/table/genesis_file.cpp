@@ -9,7 +9,7 @@
 namespace stakemine::config {
 namespace {
 
-// The first object at any depth that has this key.
+// Returns the first object at any depth that has this key.
 const Value* object_with_key(const Value& value, std::string_view key) {
   if (value.find(key) != nullptr) return &value;
   if (value.is_object())
@@ -27,7 +27,7 @@ std::string text_at_any_depth(const Value& value, std::string_view key) {
   return found != nullptr ? text_of_value(*found) : "";
 }
 
-// The coins that a transaction delegates to the validator that it creates; null for any other row.
+// Returns the coins that a transaction delegates to the validator that it creates, or null for any other row.
 const Value* own_delegation(const Value& row) {
   const Value* const message = object_with_key(row, "validator_address");
   if (message == nullptr || message == &row) return nullptr;

@@ -14,7 +14,7 @@
 namespace stakemine::config {
 namespace {
 
-// Chains write large numbers as strings.
+// A string may be an amount too, because blockchains write large numbers as strings.
 bool is_json_amount(const Value& value) {
   return value.is_number() || (value.is_string() && measured_number(value.string()));
 }
@@ -53,7 +53,8 @@ bool has_quantity_key(const Value& row) {
                              [&](ColumnRole role) { return column_for(keys, role).has_value(); });
 }
 
-// The only object of a list. It wraps a table, or it is a single node with details such as tags or coordinates.
+// Examines the only object of a list. It wraps a table, or it is a single node with details such as tags or
+// coordinates.
 class OuterObject {
  public:
   explicit OuterObject(const Value& object)

@@ -9,36 +9,38 @@
 
 namespace stakemine::config {
 
-/// Whether the value is a text that is no number.
+/// Returns whether the value is a text that is no number.
 [[nodiscard]] bool is_json_name(const Value& value);
 
 [[nodiscard]] bool is_list_of_objects(const Value& value);
-/// Whether the value is an object of several objects.
+/// Returns whether the value is an object of several objects.
 [[nodiscard]] bool has_keyed_rows(const Value& value);
-/// Whether the value is {"a": 5, "b": 3}, ["a", 5, "b", 3], or a list of lists.
+/// Returns whether the value is {"a": 5, "b": 3}, ["a", 5, "b", 3], or a list of lists.
 [[nodiscard]] bool has_plain_rows(const Value& value);
 [[nodiscard]] bool is_list_of_amounts(const Value& value);
-/// Whether the value has one of these four shapes.
+/// Returns whether the value has one of these four shapes.
 [[nodiscard]] bool has_rows(const Value& value);
-/// Rows have a key in common. The sections of a document, such as "meta" and "data", have none.
+/// Returns whether the value is an object of sections, such as "meta" and "data". Unlike rows, sections have no key in
+/// common.
 [[nodiscard]] bool has_sections(const Value& value);
-/// Whether each key of an object has a link with two ends, such as "from" and "to".
+/// Returns whether each key of an object has a link with two ends, such as "from" and "to".
 [[nodiscard]] bool has_keyed_links(const Value& value);
-/// The size of a list or an object.
+/// Returns the size of a list or an object.
 [[nodiscard]] std::size_t entries_of(const Value& part);
 
-/// The most bytes of the keys that lead to a part or a cell.
+/// The keys that lead to a part or a cell may have at most this many bytes.
 inline constexpr std::size_t kLongestJsonName = 500;
 
-/// The object of a list that has nothing else; null for any other value.
+/// Returns the object of a list that has nothing else, or null for any other value.
 [[nodiscard]] const Value* only_object_in(const Value& list);
-/// Whether that object has both a name and a quantity, such as a stake.
+/// Returns whether that object has both a name and a quantity, such as a stake.
 [[nodiscard]] bool is_single_node(const Value& list);
-/// Whether it has at least one of the two.
+/// Returns whether it has at least one of the two.
 [[nodiscard]] bool may_be_single_node(const Value& list);
-/// The tables inside a list of one object, at any depth, with names such as "result.0.validators".
+/// Returns the tables inside a list of one object, at any depth, with names such as "result.0.validators".
 [[nodiscard]] JsonParts tables_inside(const std::string& name, const Value& list);
-/// Those of them that may be meant instead of the list itself. Lists of several objects exclude the others.
+/// Returns those of the tables inside that may be meant instead of the list itself. Lists of several objects exclude
+/// the others.
 [[nodiscard]] JsonParts likely_tables_inside(const std::string& name, const Value& list);
 
 }  // namespace stakemine::config

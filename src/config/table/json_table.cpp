@@ -138,7 +138,7 @@ std::string list_of_json_lines(std::string text) {
   return list + "]";
 }
 
-// Keeps their line breaks.
+// Removes the comments at the beginning of the text, but keeps their line breaks.
 std::string without_leading_comments(std::string text) {
   for (std::size_t begin = 0; begin < text.size() && (text[begin] == '#' || text.compare(begin, 2, "//") == 0);) {
     text.erase(begin, text.find_first_of("\r\n", begin) - begin);
@@ -186,7 +186,8 @@ Value::Array plain_rows(const Value& value) {
   return rows;
 }
 
-// The rows of all parts that map addresses to amounts, with the part's name as "group". Empty if an address repeats.
+// Returns the rows of all parts that map addresses to amounts, with the part's name as "group". The result is empty if
+// an address repeats.
 Value::Array joined_amounts(const JsonParts& parts) {
   Value::Array rows;
   std::set<std::string_view> seen;
@@ -200,7 +201,8 @@ Value::Array joined_amounts(const JsonParts& parts) {
   return rows;
 }
 
-// The list and its neighbours of the same length, as an object of columns. It is empty unless `value` has the list.
+// Returns the list and its neighbours of the same length, as an object of columns. The result is empty unless `value`
+// contains the list.
 Value::Object columns_beside(const Value& list, const Value& value) {
   if (const Value* const object = only_object_in(value)) return columns_beside(list, *object);
   Value::Object columns;
@@ -223,7 +225,7 @@ const JsonParts::value_type& largest_part(const JsonParts& parts) {
   return *std::ranges::max_element(parts, {}, [](const auto& part) { return entries_of(*part.second); });
 }
 
-// All parts of a document that can be read as a table, whatever their shape, and the choice among them.
+// Holds all parts of a document that can be read as a table, whatever their shape, and chooses among them.
 class JsonTables {
  public:
   explicit JsonTables(const ByteSource& bytes)
@@ -279,7 +281,7 @@ class JsonTables {
     return found;
   }
 
-  // Empty unless the parts of the document make one table together.
+  // Returns the rows of the table that the parts of the document make together, or no rows if they make none.
   [[nodiscard]] Value::Array rows_of_whole() const {
     // A benchmark of Snakemake in JSON lines has a single object, unless the task was repeated.
     if (document_.find("s") != nullptr && document_.find("h:m:s") != nullptr) return {document_};
@@ -315,8 +317,8 @@ class JsonTables {
     return ProposedList{.name = name, .is_guess = wrapped_.size() > 1 || may_be_detail};
   }
 
-  // The largest other part that may have been meant: a table that it wraps, one with more entries, a list beside an
-  // object, or links.
+  // Returns the largest other part that may have been meant: a table that it wraps, one with more entries, a list
+  // beside an object, or links.
   [[nodiscard]] std::optional<std::string> rival_of(const std::string& name) const {
     if (!wrapped_.empty()) return largest_part(wrapped_).first;
     const Value& chosen = *parts_.at(name);

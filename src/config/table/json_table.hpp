@@ -12,18 +12,19 @@
 
 namespace stakemine::config {
 
-/// The most bytes of a JSON table or a topology. They are held in memory, where they take up to 30 times as much.
+/// A JSON table or a topology may have at most this many bytes. It is held in memory, where it takes up to 30 times as
+/// much.
 inline constexpr std::uint64_t kMostDocumentBytes = std::uint64_t{64} << 20;
 
-/// Parts of a document, by the keys that lead to them.
+/// Maps the keys that lead to each part of a document to that part.
 using JsonParts = std::map<std::string, const Value*>;
 
-/// The whole text in UTF-8, without a byte order mark. \throws UserError beyond kMostDocumentBytes.
+/// Returns the whole text in UTF-8, without a byte order mark. \throws UserError beyond kMostDocumentBytes.
 [[nodiscard]] std::string document_text(const ByteSource& bytes);
-/// Its first bytes, without white space before them.
+/// Returns the first bytes of the text, without the white space before them.
 [[nodiscard]] std::string document_head(const ByteSource& bytes);
 
-/// A string as it is, nothing for null, and JSON for any other value.
+/// Returns a string as it is, an empty text for null, and JSON for any other value.
 [[nodiscard]] std::string text_of_value(const Value& value);
 
 [[nodiscard]] bool begins_like_json_table(const ByteSource& bytes);
@@ -38,7 +39,8 @@ struct ProposedList {
   std::string name;
   bool is_guess = false;  ///< another table is as likely
 };
-/// The largest table of a JSON file, if csv_of_json() would by default read its metadata or the object that wraps it.
+/// Returns the largest table of a JSON file, if csv_of_json() would by default read its metadata or the object that
+/// wraps it.
 [[nodiscard]] std::optional<ProposedList> propose_json_list(const std::string& path, const TableFormat& format);
 [[nodiscard]] TextFile csv_of_objects(const std::string& path, const Value::Array& objects);
 

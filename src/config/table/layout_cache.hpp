@@ -8,7 +8,7 @@
 
 namespace stakemine::config {
 
-/// Must depend only on its arguments. \param head the beginning of the file's text.
+/// Such a function must depend only on its arguments. \param head the beginning of the file's text.
 using LayoutFinder = TableLayout (*)(const std::string& path, std::string head, const TableRequest& request);
 
 /// Returns what `find` returns, with the same notes and warnings. The text is a part of the key, so a changed file is

@@ -70,7 +70,7 @@ std::string_view take_log_line(std::string_view& text) {
   return line;
 }
 
-// A run of spaces is one separator.
+// Divides a line at its separators. A run of spaces counts as one separator.
 std::vector<std::string> split_log_line(std::string_view line, char separator) {
   std::vector<std::string> fields(1);
   for (const char byte : line) {
@@ -180,14 +180,14 @@ bool is_ragged_sacct(std::string_view head) {
   return has_steps && lengths.size() == 1 && cells.size() > 1;
 }
 
-// The columns lie between the places at which all lines have a space.
+// Finds the columns, which lie between the positions at which all lines have a space.
 LogSyntax syntax_of_aligned_lines(std::string_view text) {
   LogSyntax syntax;
   while (!text.empty()) {
     const std::string_view line = take_log_line(text);
     syntax.underline.resize(std::max(syntax.underline.size(), line.size()), ' ');
-    for (std::size_t place = 0; place < line.size(); ++place)
-      if (line[place] != ' ') syntax.underline[place] = '-';
+    for (std::size_t position = 0; position < line.size(); ++position)
+      if (line[position] != ' ') syntax.underline[position] = '-';
   }
   syntax.columns = split_log_line(syntax.underline, ' ').size();
   return syntax;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The logs of tasks whose rules are known: those of GNU parallel, Slurm, Nextflow and Snakemake.
+/// Describes the logs of tasks whose rules are known: those of GNU parallel, Slurm, Nextflow and Snakemake.
 #pragma once
 
 #include "stakemine/config/table_reader.hpp"
@@ -29,10 +29,11 @@ struct LogFormat {
   std::string_view remedy = "use the file as that program wrote it";  ///< for a log without durations
 };
 
-/// Null for any other table.
+/// Returns the format of a known log, or null for any other table.
 [[nodiscard]] const LogFormat* log_format_of(std::span<const std::string> header);
 
-/// The unit that the table's format gives to a column of durations. Nothing if the cells are not in that format.
+/// Returns the unit that the table's format gives to a column of durations, or nothing if the cells are not in that
+/// format.
 [[nodiscard]] std::optional<std::string> unit_in_log(const TableReader& table, std::size_t column);
 
 /// These programs quote nothing, and `sacct` may write columns of fixed widths. Returns such a text as CSV with the

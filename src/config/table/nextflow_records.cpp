@@ -44,7 +44,7 @@ TraceFields joined_texts(std::span<const std::string> header, const TraceFields&
   return record;
 }
 
-// Nothing if no division of the tabs gives each column a cell of its form.
+// Returns the record with its texts joined, or nothing if no division at the tabs gives each column a cell of its form.
 std::optional<TraceFields> complete_record(std::span<const std::string> header, const TraceFields& fields) {
   for (std::size_t of_first = 0; header.size() + of_first <= fields.size(); ++of_first)
     if (TraceFields record = joined_texts(header, fields, of_first);

@@ -8,10 +8,10 @@
 
 namespace stakemine::config {
 
-/// The parts of a line, or of several lines, between their tabs.
+/// Holds the parts of a line, or of several lines, between their tabs.
 using TraceFields = std::vector<std::string>;
 
-/// Whether the next line belongs to the record that has these fields so far.
+/// Returns whether the next line belongs to the record that has these fields so far.
 [[nodiscard]] bool continues_trace_record(std::span<const std::string> header, const TraceFields& fields,
                                           const TraceFields& next);
 

@@ -94,7 +94,7 @@ void find_number_styles(const std::string& path, const TableRequest& request, Ta
   const std::optional<bool> given = request.text.format.decimal_comma;
   const bool is_usual = layout.separator == request.usual_separator;
   const bool has_semicolons = layout.separator == TableSeparator::semicolon;
-  // Between commas, a column with decimal commas says nothing about the others.
+  // If commas separate the fields, a column with decimal commas says nothing about the other columns.
   const bool others_have_commas = layout.separator != TableSeparator::comma && !has_points &&
                                   (has_commas || (is_usual && request.usual_decimal_comma));
   for (const NumberEvidence& column : columns) {

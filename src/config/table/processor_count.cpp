@@ -18,7 +18,7 @@ std::optional<double> count_in_digits(std::string_view text) {
   return read_written_number(text).with_point;
 }
 
-// "16" or "16 cores".
+// Reads a text such as "16" or "16 cores".
 std::optional<double> number_of_processors(std::string_view text) {
   constexpr std::string_view kWords =
       "core cores cpu cpus vcpu vcpus vcore vcores ocpu ocpus cpucores thread threads processor processors gpu gpus";
@@ -34,25 +34,25 @@ std::optional<double> gpus_of_slurm(std::string_view text) {
   return count_in_digits(text.substr(text.rfind(':') + 1));
 }
 
-// The parts of a text between its signs of multiplication. The "x" of "Xeon", "RTX" or "5950X" is no such sign.
+// Returns the parts of a text between its signs of multiplication. The "x" of "Xeon", "RTX" or "5950X" is no such sign.
 std::vector<std::string_view> factors_of(std::string_view text) {
-  const auto is_letter = [&](std::size_t place) {
-    return place < text.size() && (text[place] | ' ') >= 'a' && (text[place] | ' ') <= 'z';
+  const auto is_letter = [&](std::size_t position) {
+    return position < text.size() && (text[position] | ' ') >= 'a' && (text[position] | ' ') <= 'z';
   };
-  const auto length_of_sign = [&](std::size_t place) -> std::size_t {
+  const auto length_of_sign = [&](std::size_t position) -> std::size_t {
     constexpr std::string_view kTimes = "×";
-    if (text.substr(place).starts_with(kTimes)) return kTimes.size();
-    const bool follows_count = place <= 2 && count_in_digits(trimmed(text.substr(0, place)));
-    const bool is_x = text[place] == 'x' || (text[place] == 'X' && follows_count && !is_letter(place + 1));
-    return text[place] == '*' || (is_x && !is_letter(place - 1)) ? 1 : 0;
+    if (text.substr(position).starts_with(kTimes)) return kTimes.size();
+    const bool follows_count = position <= 2 && count_in_digits(trimmed(text.substr(0, position)));
+    const bool is_x = text[position] == 'x' || (text[position] == 'X' && follows_count && !is_letter(position + 1));
+    return text[position] == '*' || (is_x && !is_letter(position - 1)) ? 1 : 0;
   };
   std::vector<std::string_view> factors;
   std::size_t begin = 0;
-  for (std::size_t place = 1; place + 1 < text.size(); ++place) {
-    const std::size_t length = length_of_sign(place);
+  for (std::size_t position = 1; position + 1 < text.size(); ++position) {
+    const std::size_t length = length_of_sign(position);
     if (length == 0) continue;
-    factors.push_back(trimmed(text.substr(begin, place - begin)));
-    begin = place + length;
+    factors.push_back(trimmed(text.substr(begin, position - begin)));
+    begin = position + length;
   }
   factors.push_back(trimmed(text.substr(begin)));
   return factors;

@@ -18,7 +18,8 @@ struct ProcessorCount {
   Form form = Form::number;
 };
 
-/// Nothing for any other text, such as "A100", "3.2 GHz" or "4x A100 + 2x V100". \param text trimmed UTF-8.
+/// Returns nothing for a text that has none of these forms, such as "A100", "3.2 GHz" or "4x A100 + 2x V100".
+/// \param text trimmed UTF-8.
 [[nodiscard]] std::optional<ProcessorCount> read_processor_count(std::string_view text);
 
 }  // namespace stakemine::config

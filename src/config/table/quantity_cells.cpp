@@ -29,7 +29,7 @@ std::optional<double> take_plain_number(std::string_view& text) {
   return error == std::errc{} ? std::optional{number} : std::nullopt;
 }
 
-// "3:04:05", or two such numbers, the last of which counts in `short_unit_s`.
+// Reads a time such as "3:04:05". If it has only two numbers, the last one counts in `short_unit_s`.
 std::optional<double> seconds_of_clock(std::string_view text, double short_unit_s) {
   double total = 0;
   for (int part = 0; part < 3; ++part) {
@@ -59,7 +59,8 @@ std::optional<double> factor_of_amount(std::string_view unit) {
   return unit == "B" ? std::optional{1e9} : std::nullopt;
 }
 
-// Beside "time_max", "time_min" is no number of minutes.
+// Returns the unit in the column's name. If the table also has "time_max", then "time_min" is a minimum, and its "min"
+// is not a unit.
 std::string unit_of_column(const TableReader& table, std::size_t column, Dimension dimension) {
   const std::string& name = table.header()[column];
   const std::string key = name_key(name);
@@ -69,7 +70,7 @@ std::string unit_of_column(const TableReader& table, std::size_t column, Dimensi
   return key.ends_with("min") && std::ranges::any_of(table.header(), is_maximum) ? "" : unit_in_name(name, dimension);
 }
 
-// "2024-03-31T14:05:00Z", also with a space, a fraction or a zone, as seconds since 1970.
+// Converts a date such as "2024-03-31T14:05:00Z" to seconds since 1970. It may also have a space, a fraction or a zone.
 std::optional<double> seconds_of_full_date(std::string_view text) {
   const auto number = [&](std::size_t begin, std::size_t digits) {
     double value = -1;
@@ -215,12 +216,13 @@ std::optional<std::size_t> column_of_units(const TableReader& table, std::size_t
   constexpr std::size_t kNear = 4;
   if (dimension == Dimension::none || dimension == Dimension::share) return std::nullopt;
   const std::vector<std::string>& header = table.header();
-  const std::string own = name_key(header[column]);
+  const std::string column_key = name_key(header[column]);
   for (std::size_t other = column - std::min(column, kNear); other < std::min(header.size(), column + kNear); ++other) {
     const std::string key = name_key(header[other]);
-    // A table often has several times, each in another unit.
+    // A table often has several times, each in another unit. So a plain "unit" applies only to the time directly before
+    // it.
     const bool may_be_plain = dimension != Dimension::duration || other == column + 1;
-    const auto is_name = [&](const char* word) { return key == own + word || (may_be_plain && key == word); };
+    const auto is_name = [&](const char* word) { return key == column_key + word || (may_be_plain && key == word); };
     const auto has_unit = [&](const auto& row) {
       return !row[other].empty() && in_base_unit(1, row[other], dimension).has_value();
     };

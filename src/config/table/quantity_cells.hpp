@@ -15,40 +15,41 @@
 
 namespace stakemine::config {
 
-/// A sum of numbers with units, which may end with a clock's time. Slurm writes days as "2-".
+/// Reads a sum of numbers with units, which may end with a clock's time. Slurm writes days as "2-".
 /// \param short_unit_s the unit of the last number in a time such as "1:30".
 [[nodiscard]] std::optional<double> seconds_of_parts(std::string_view text, double short_unit_s);
-/// Whether a cell is empty, or has a text such as "NA".
+/// Returns whether a cell is empty, or has a text such as "NA".
 [[nodiscard]] bool is_gap(std::string_view text);
-/// Whether the text is as long and as mixed as an address or a public key of a chain.
+/// Returns whether the text is as long and as mixed as an address or a public key of a chain.
 [[nodiscard]] bool is_address(std::string_view text);
-/// Whether the text is an amount with its denomination, as chains print it: "5000uatom" or "32gwei".
+/// Returns whether the text is an amount with its denomination, as chains print it: "5000uatom" or "32gwei".
 [[nodiscard]] bool is_coin(std::string_view text);
-/// Whether the text is a number with a unit of time, bandwidth or speed, such as "30ms".
+/// Returns whether the text is a number with a unit of time, bandwidth or speed, such as "30ms".
 [[nodiscard]] bool is_measurement(std::string_view text);
-/// The number of a text that has only this, or that is a measurement. The unit is dropped.
+/// Returns the number in a text that is a bare number or a measurement. The unit is dropped.
 [[nodiscard]] std::optional<double> measured_number(std::string_view text);
-/// Seconds since 1970 for a date of ISO 8601, which may lack its seconds, its time of day or its zone.
+/// Returns seconds since 1970 for a date of ISO 8601, which may lack its seconds, its time of day or its zone.
 [[nodiscard]] std::optional<double> seconds_of_date(std::string_view text);
-/// seconds_of_date(), or else measured_number().
+/// Returns seconds_of_date() for a date, and measured_number() for any other text.
 [[nodiscard]] std::optional<double> sampled_time(const std::string& text);
 
 inline constexpr std::string_view kMissingText =
     R"(What stands in for an empty cell or a failed measurement: a value, or "median". Default: they are refused.)";
 
-/// The value of the field "missing"; nothing for "median". \throws UserError if it is neither that nor a legal value.
+/// Returns the value of the field "missing", or nothing for "median". \throws UserError if it is neither that nor a
+/// legal value.
 [[nodiscard]] std::optional<double> stand_in_of(const Value& missing, const FieldOptions& cell);
 
-/// The upper of the two middle values; 0 if there are none.
+/// Returns the upper of the two middle values, or 0 if there are no values.
 [[nodiscard]] double median_of(std::vector<double> values);
 
-/// Some lines of a table, for a message.
+/// Collects some lines of a table for a message.
 class LineList {
  public:
   void add(std::uint64_t line);
   void append(const LineList& later);
   [[nodiscard]] std::uint64_t size() const { return size_; }
-  /// "line 4", "lines 4 and 9", "lines 4, 9, 12 and 20 more".
+  /// Returns a text such as "line 4", "lines 4 and 9" or "lines 4, 9, 12 and 20 more".
   [[nodiscard]] std::string text() const;
 
  private:
@@ -56,7 +57,7 @@ class LineList {
   std::uint64_t size_ = 0;
 };
 
-/// The column that has the units of another one's values. It stands near it, has a name such as "unit" or
+/// Returns the column that has the units of another one's values. It stands near it, has a name such as "unit" or
 /// "bandwidth_unit", and most of its cells are units of this dimension.
 [[nodiscard]] std::optional<std::size_t> column_of_units(const TableReader& table, std::size_t column,
                                                          Dimension dimension);
@@ -72,24 +73,25 @@ class QuantityCells {
                 const std::optional<std::string>& unit = {});
 
   [[nodiscard]] std::size_t column() const { return column_; }
-  /// The unit of bare numbers; empty if nothing states one.
+  /// Returns the unit of bare numbers, or an empty text if nothing states one.
   [[nodiscard]] const std::string& unit() const { return unit_; }
 
-  /// The column that has the units of bare numbers, if one is used.
+  /// Returns the column that has the units of bare numbers, if one is used.
   [[nodiscard]] std::optional<std::size_t> unit_column() const { return units_; }
 
-  /// Whether the cell is a gap, or says that a measurement failed: by a word, or by an illegal number ≤ 0.
+  /// Returns whether the cell is a gap, or says that a measurement failed: by a word, or by an illegal number ≤ 0.
   [[nodiscard]] bool is_missing(const Range& legal);
-  /// The cell of the current row in the base unit; nothing if it is no such quantity.
+  /// Returns the cell of the current row in the base unit, or nothing if it is no such quantity.
   [[nodiscard]] std::optional<double> value();
-  /// The cell as a point in time, in seconds. \throws UserError unless it is a date or has a value().
+  /// Returns the cell as a point in time, in seconds. \throws UserError unless it is a date or has a value().
   [[nodiscard]] double instant();
-  /// Whether the last value was a number for which nothing states a unit.
+  /// Returns whether the last value was a number for which nothing states a unit.
   [[nodiscard]] bool lacks_unit() const { return is_bare_ && unit_.empty(); }
 
-  /// The quantities in the table's first rows. Empty unless they are most of the cells that are no gaps.
+  /// Returns the quantities in the table's first rows. The result is empty unless they are most of the cells that are
+  /// not gaps.
   [[nodiscard]] std::vector<double> sample() const;
-  /// Whether nothing states the unit of some of these.
+  /// Returns whether the sample has a number for which nothing states a unit.
   [[nodiscard]] bool sample_lacks_unit() const;
 
  private:

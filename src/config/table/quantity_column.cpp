@@ -20,14 +20,14 @@
 namespace stakemine::config {
 namespace {
 
-// Such as "gpu01" and "node-7".
+// Recognises names such as "gpu01" and "node-7".
 bool is_numbered_name(std::string_view name) {
   const std::size_t last_of_stem = name.find_last_not_of("0123456789");
   const bool ends_with_number = last_of_stem != std::string_view::npos && last_of_stem + 1 < name.size();
   return ends_with_number && name.front() >= 'a' && name.front() <= 'z' && name.find(' ') == std::string_view::npos;
 }
 
-// The starts and the ends of tasks.
+// Reads the starts and the ends of tasks.
 class TaskPeriods {
  public:
   TaskPeriods(const TableReader& table, std::size_t start, std::size_t end, const CsvColumn::Options& options)
@@ -109,7 +109,7 @@ class QuantityReader {
     has_numbered_names_ = has_numbered_names_ && is_numbered_name(last_name_);
   }
 
-  // NaN for a gap.
+  // Returns the value in the current row, or NaN for a gap.
   double value() {
     constexpr double kStakeLimit = 0x1p62;
     const bool is_unanswered = unanswered_ && unanswered_->is_in_row();
@@ -192,7 +192,7 @@ class QuantityReader {
                                   table_.path(), name_));
     const double value = given.value_or(median_of(std::move(known)));
     std::ranges::replace_if(
-        values_, [](double one) { return std::isnan(one); }, value);
+        values_, [](double number) { return std::isnan(number); }, value);
     warn_of_input(table_.path(), fmt::format(R"(column "{}" has no value in {}; {}{}{} stands in, as "missing" says)",
                                              name_, gaps_.text(), given ? "" : "the median of ",
                                              format_rounded_quantity(value, cell_.dimension),
@@ -211,7 +211,8 @@ class QuantityReader {
   LineList gaps_, bare_, stated_;  // The last two have numbers without and with a unit.
   std::vector<double> values_;
   std::string last_name_;  // the first text before the last value
-  // Lines of the last value, of that value if its row is named like a total, and of an empty line after it; or 0.
+  // These are the lines of the last value, of that value if its row is named like a total, and of an empty line after
+  // it. Each is 0 if there is no such line.
   std::uint64_t last_line_ = 0, total_line_ = 0, empty_line_ = 0;
   bool lacks_unit_ = false, has_names_ = false;
   bool has_numbered_names_ = true;  // of all rows so far

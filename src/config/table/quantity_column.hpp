@@ -27,7 +27,8 @@ namespace stakemine::config {
                                                                               const FieldOptions& cell,
                                                                               std::string_view field);
 
-/// The same for the rest of an open table. \param is_left_out is asked once about each row that RowFilter takes.
+/// Works like read_quantity_column() on the rest of an open table. \param is_left_out is asked once about each row that
+/// RowFilter takes.
 [[nodiscard]] std::vector<double> read_quantity_rows(TableReader& table, std::size_t column,
                                                      const CsvColumn::Options& options, const FieldOptions& cell,
                                                      std::string_view field, const std::function<bool()>& is_left_out);

@@ -50,7 +50,7 @@ bool RowFilter::passes_where() {
   return false;
 }
 
-// Rows without a text are not known to be the same node.
+// A row without a text never counts as repeated, because such rows need not be the same node.
 bool RowFilter::is_repeated() {
   if (!distinct_ || table_.text(*distinct_).empty()) return false;
   const bool is_new = seen_.emplace(table_.text(*distinct_)).second;

@@ -24,7 +24,7 @@ inline constexpr std::string_view kDistinctText =
 inline constexpr std::string_view kCountColumnText =
     "A column that says for how many equal nodes each row stands. Default: one.";
 
-/// The fields that choose the rows. They apply in this order.
+/// These fields choose the rows. They apply in this order.
 struct RowChoice {
   std::optional<Value> where{};
   std::optional<std::string> distinct{}, count_column{};
@@ -33,10 +33,10 @@ struct RowChoice {
   [[nodiscard]] static RowChoice of(const auto& fields) { return {fields.where, fields.distinct, fields.count_column}; }
 };
 
-/// The most nodes for which the rows of a table may stand by their counts.
+/// By their counts, the rows of a table may stand for at most this many nodes.
 inline constexpr std::uint64_t kMaxCountedNodes = 10'000'000;
 
-/// The whole number ≥ 0 in a cell of a column of counts; nothing if it has none.
+/// Returns the whole number ≥ 0 in a cell of a column of counts, or nothing if the cell has none.
 [[nodiscard]] std::optional<double> count_in_cell(const TableReader& table, std::size_t column);
 
 /// For "where", texts are compared by their spelling_key(), and numbers by their value.
@@ -48,7 +48,7 @@ class RowFilter {
   /// Moves the table to the next row that matches. At the end, a note counts the others, and a warning names the rows
   /// that may be comments. \throws UserError if none matched, or for an illegal count.
   [[nodiscard]] bool next();
-  /// The number of nodes for which the current row stands, ≥ 1.
+  /// Returns the number of nodes for which the current row stands, ≥ 1.
   [[nodiscard]] std::uint64_t copies() const { return copies_; }
 
  private:

@@ -62,8 +62,8 @@ void Sheet::repeat_merged_values(std::vector<MergedRows> merged) {
   // The repeated cells come first, so that they replace the values that a merged range hides.
   cells_.insert(cells_.begin(), repeated.begin(), repeated.end());
   std::stable_sort(cells_.begin(), cells_.end(), is_before);
-  const auto is_same_place = [](const Cell& a, const Cell& b) { return !is_before(a, b); };
-  cells_.erase(std::unique(cells_.begin(), cells_.end(), is_same_place), cells_.end());
+  const auto is_same_cell = [](const Cell& a, const Cell& b) { return !is_before(a, b); };
+  cells_.erase(std::unique(cells_.begin(), cells_.end(), is_same_cell), cells_.end());
 }
 
 void Sheet::close_gaps() {
@@ -72,7 +72,7 @@ void Sheet::close_gaps() {
     if (cell.column >= is_used.size()) is_used.resize(cell.column + 1U);
     is_used[cell.column] = true;
   }
-  std::vector<std::uint16_t> places(is_used.size());
+  std::vector<std::uint16_t> new_columns(is_used.size());
   std::size_t next = 0;
   std::size_t gap = 0;
   for (std::size_t column = 0; column < is_used.size(); ++column) {
@@ -82,9 +82,9 @@ void Sheet::close_gaps() {
     }
     if (gap <= kWidestGap) next += gap;
     gap = 0;
-    places[column] = static_cast<std::uint16_t>(next++);
+    new_columns[column] = static_cast<std::uint16_t>(next++);
   }
-  for (Cell& cell : cells_) cell.column = places[cell.column];
+  for (Cell& cell : cells_) cell.column = new_columns[cell.column];
   width_ = std::max<std::size_t>(next, 1);
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The typed cells of one sheet of a workbook. Only cells that have a content take memory.
+/// Stores the typed cells of one sheet of a workbook. Only cells that have a content take memory.
 #pragma once
 
 #include "stakemine/config/cell_type.hpp"
@@ -19,14 +19,14 @@ namespace stakemine::config {
 /// and thread-safe.
 class Sheet {
  public:
-  /// The limits of the format.
+  /// The xlsx format sets these limits.
   static constexpr std::uint32_t kMostRows = 1'048'576, kMostColumns = 16'384;
-  /// The limit of the rows that have a cell, times the columns.
+  /// This limits the number of rows that have a cell, times the number of columns.
   static constexpr std::uint64_t kMostArea = std::uint64_t{1} << 27;
   /// A wider gap between two columns is closed, so that a stray cell far to the right costs only one column.
   static constexpr std::uint32_t kWidestGap = 16;
 
-  /// Cells of one column that show the value of the first.
+  /// These cells of one column all show the value of the first.
   struct MergedRows {
     std::uint32_t column = 0, first_row = 0, last_row = 0;
   };
@@ -42,22 +42,23 @@ class Sheet {
 
   [[nodiscard]] const std::string& path() const { return texts_.path(); }
   [[nodiscard]] std::size_t cell_count() const { return cells_.size(); }
-  /// At least 1.
+  /// Returns the number of columns, which is at least 1.
   [[nodiscard]] std::size_t width() const { return width_; }
-  /// The last row that has a cell; 0 if none has.
+  /// Returns the last row that has a cell, or 0 if no row has one.
   [[nodiscard]] std::uint64_t last_row() const { return cells_.empty() ? 0 : cells_.back().row; }
-  /// How many rows below this one have a cell.
+  /// Returns how many rows below this one have a cell.
   [[nodiscard]] std::uint64_t filled_rows_below(std::uint64_t row) const;
-  /// About the size of the sheet as CSV.
+  /// Estimates the size of the sheet as CSV.
   [[nodiscard]] std::uint64_t text_bytes() const { return shown_bytes_ + filled_rows_.size() * width_; }
 
   /// Sets `texts` to a text for each column; for a row without cells, to one empty text.
   void read_row(std::uint64_t row, std::vector<std::string_view>& texts) const;
   [[nodiscard]] CellType type_at(std::uint64_t row, std::size_t column) const;
   [[nodiscard]] bool row_has(std::uint64_t row, CellType type) const;
-  /// For each column, how many of its cells below `row` have this type.
+  /// Counts, for each column, the cells below `row` that have this type.
   [[nodiscard]] std::vector<std::uint64_t> count_below(std::uint64_t row, CellType type) const;
-  /// The name_key() of each cell in the row that has this name, among the first rows; sorted. Empty if none has it.
+  /// Looks among the first rows for one that has this name, and returns the sorted name_key() of its cells. The result
+  /// is empty if no such row exists.
   [[nodiscard]] std::vector<std::string> names_beside(std::string_view name) const;
   [[nodiscard]] bool has_merged_rows() const { return has_merged_rows_; }
 
@@ -77,7 +78,7 @@ class Sheet {
     return texts_.view().substr(cell.begin, cell.bytes);
   }
   [[nodiscard]] std::span<const Cell> cells_of(std::uint64_t row) const;
-  /// Null if the cell is empty.
+  /// Returns null if the cell is empty.
   [[nodiscard]] const Cell* find(std::uint64_t row, std::size_t column) const;
   /// Adds the cell's text to shown_bytes_, and checks the memory for so many cells.
   void count(const Cell& cell, std::size_t cells);

@@ -47,7 +47,8 @@ bool is_time_of_slurm(std::string_view text) {
          (clock.size() == 8 || clock.ends_with('+'));
 }
 
-// A limit and the time of all cores are at least as long as the elapsed time.
+// The shortest time is the most likely one, because a limit and the time of all cores are at least as long as the
+// elapsed time.
 std::vector<std::size_t> times_of_headless_sacct(const TableReader& table) {
   const auto& rows = table.sample();
   const bool has_ids_and_bars = table.separator() == TableSeparator::bar &&

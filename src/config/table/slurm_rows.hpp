@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The rules of Slurm's `sacct`: which rows are jobs, which are their steps, and which of these are the tasks.
+/// Tells which rows of Slurm's `sacct` are jobs, which are their steps, and which of these are the tasks.
 #pragma once
 
 #include "stakemine/config/table_reader.hpp"
@@ -15,15 +15,16 @@
 
 namespace stakemine::config {
 
-/// Such as "17", "17_2", "17_[3-9]" or a step. Without -P, sacct ends a text that is too long with "+".
+/// Recognises "17", "17_2", "17_[3-9]" and the IDs of steps. Without -P, sacct ends a text that is too long with "+".
 [[nodiscard]] bool is_job_id(std::string_view text);
 /// Slurm calls the steps of the job 17_2 "17_2.batch", "17_2.0" and so on.
 [[nodiscard]] bool is_job_step(std::string_view id);
 [[nodiscard]] bool is_name_of_step(std::string_view name);
-/// Such as "02:03:04" or "1-02:03:04".
+/// Recognises times such as "02:03:04" and "1-02:03:04".
 [[nodiscard]] bool is_time_of_slurm(std::string_view text);
 
-/// The columns of the output of `sacct -n` that may be "Elapsed", the most likely one first. Empty for other tables.
+/// Returns the columns of the output of `sacct -n` that may be "Elapsed", the most likely one first. Other tables have
+/// no such columns.
 [[nodiscard]] std::vector<std::size_t> times_of_headless_sacct(const TableReader& table);
 
 /// Follows the rows of a table in their order.
@@ -32,7 +33,7 @@ class JobSteps {
   /// \param whole opens the same file again; null if the file is one of several, or cannot be read twice.
   JobSteps(const TableReader& table, const TaskRowColumns& columns, const TableRequest* whole);
 
-  /// Whether the table's current row is no task: a step, or a job whose steps are the tasks.
+  /// Returns whether the table's current row is no task: a step, or a job whose steps are the tasks.
   [[nodiscard]] bool leaves_out_row();
   /// Says what was left out. \throws UserError if steps have certainly counted as jobs.
   void report() const;
@@ -40,7 +41,7 @@ class JobSteps {
  private:
   enum class Row : std::uint8_t { job, job_or_step, step, step_of_srun };
   enum class Tasks : std::uint8_t { jobs, steps_of_srun, all_rows };
-  /// What the rows so far have shown.
+  /// Records what the rows so far have shown.
   struct Seen {
     std::string job{};  ///< the ID of the last job, if it is whole
     bool has_srun = false;

@@ -30,7 +30,7 @@ bool is_time_of_day(const std::string& text) {
   return text.find(':') != std::string::npos && seconds_of_day_and_clock("2000-01-01", text, DateOrder::year_first);
 }
 
-// Whether the column has cells in the sample, and all of them pass the test. Slurm writes "Unknown" for a gap.
+// Returns whether the column has cells in the sample, and all of them pass the test. Slurm writes "Unknown" for a gap.
 bool has_only(const TableReader& table, std::size_t column, bool (*test)(const std::string&)) {
   bool has_cell = false;
   for (const auto& row : table.sample()) {
@@ -41,7 +41,7 @@ bool has_only(const TableReader& table, std::size_t column, bool (*test)(const s
   return has_cell;
 }
 
-// "Start Date" and "start_time_utc" give "start". "date" and "time" give nothing.
+// Returns the event in a column's name: "Start Date" and "start_time_utc" give "start". "date" and "time" give nothing.
 std::string event_of_name(const std::string& name) {
   if (name.starts_with("column_")) return {};
   std::string key = name_key(name);
@@ -53,7 +53,7 @@ std::string event_of_name(const std::string& name) {
   return key;
 }
 
-// 0 if the two columns do not belong together, and more the surer it is that they do.
+// Returns 0 if the two columns do not belong together. A higher score means that they more surely do.
 int fit_of_halves(const TableReader& table, DayAndClock halves) {
   const std::string& day = table.header()[halves.day];
   const std::string& clock = table.header()[halves.clock];

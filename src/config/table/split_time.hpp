@@ -30,8 +30,8 @@ class SplitTime {
   SplitTime(const TableReader& table, DayAndClock columns, const TableFormat& format);
 
   [[nodiscard]] const DayAndClock& columns() const { return columns_; }
-  /// Seconds since 1970 for the current row. An empty date is that of the last row, and an empty time is midnight.
-  /// \throws UserError for other texts.
+  /// Returns the seconds since 1970 for the current row. An empty date is that of the last row, and an empty time is
+  /// midnight. \throws UserError for other texts.
   [[nodiscard]] double read(const TableReader& table);
 
  private:
@@ -40,9 +40,9 @@ class SplitTime {
   std::string day_;  // the last date
 };
 
-/// A start and an end that are both split. An end without a date of its own shares that of the start.
+/// Reads a start and an end that are both split. An end without a date of its own shares that of the start.
 struct SplitPeriod {
-  /// Nothing for any other columns.
+  /// Returns nothing unless the columns are such a start and such an end.
   [[nodiscard]] static std::optional<SplitPeriod> open(const TableReader& table, std::size_t start, std::size_t end,
                                                        const TableFormat& format);
   /// If both share one date, an end before the start is on the next day.

@@ -19,8 +19,8 @@ namespace {
 
 constexpr double kSecondsOfDay = 86'400;
 
-// The signs of a format that have a meaning, in small letters. Literal texts, colours and conditions have none, but an
-// elapsed time such as [ss] has.
+// Returns the signs of a format that have a meaning, in small letters. Literal texts, colours and conditions have none,
+// but an elapsed time such as [ss] has.
 std::string signs_of_code(std::string_view code) {
   std::string signs;
   for (std::size_t i = 0; i < code.size(); ++i) {
@@ -71,7 +71,7 @@ std::string duration_text(double days, NumberFormat format) {
   return fmt::format("{:.12g} s", days * kSecondsOfDay);
 }
 
-// The 16 bits of an escape at the beginning of the text.
+// Returns the 16 bits of an escape at the beginning of the text.
 std::optional<char32_t> escaped_unit(std::string_view text) {
   if (text.size() < 7 || !text.starts_with("_x") || text[6] != '_') return std::nullopt;
   std::uint16_t unit = 0;
@@ -122,9 +122,9 @@ std::string without_escapes(std::string_view text) {
   constexpr std::size_t kEscapeBytes = 7;
   std::string plain;
   for (;;) {
-    const std::size_t place = std::min(text.find("_x"), text.size());
-    plain.append(text.substr(0, place));
-    text.remove_prefix(place);
+    const std::size_t position = std::min(text.find("_x"), text.size());
+    plain.append(text.substr(0, position));
+    text.remove_prefix(position);
     if (text.empty()) return plain;
     const std::optional<char32_t> unit = escaped_unit(text);
     text.remove_prefix(unit ? kEscapeBytes : 1);

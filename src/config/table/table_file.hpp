@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The content of a file with a table: a text, or the typed cells of a workbook's sheet.
+/// Opens a file with a table, which has either a text or the typed cells of a workbook's sheet.
 #pragma once
 
 #include "stakemine/config/csv.hpp"
@@ -15,7 +15,7 @@ struct TableFile {
   std::shared_ptr<const Sheet> sheet{};  ///< null: the file is a text
 };
 
-/// As open_text_file(), but a workbook keeps its cells.
+/// Works like open_text_file(), but a workbook keeps its cells.
 [[nodiscard]] TableFile open_table_file(const std::string& path, const TextRequest& request);
 
 }  // namespace stakemine::config

@@ -19,7 +19,7 @@
 namespace stakemine::config {
 namespace {
 
-// A number, a date or a time.
+// Returns whether the cell is a number, a date or a time.
 bool is_value(const std::string& cell) {
   if (cell.find_first_of("0123456789") == std::string::npos) return false;
   if (cell.front() != 'T' && cell.front() != 'Z' && cell.find_first_not_of("0123456789-+./:TZ ") == std::string::npos)
@@ -32,7 +32,7 @@ bool is_word(const std::string& cell) {
   return !cell.empty() && !is_value(cell) && !is_usual_missing_text(cell);
 }
 
-// Whether most texts of a column below a record are values.
+// Returns whether most texts of a column below a record are values.
 bool has_values_below(std::span<const HeadRecord> records, std::size_t above, std::size_t column) {
   constexpr std::size_t kLookedAt = 16;
   std::size_t values = 0, words = 0;
@@ -44,7 +44,7 @@ bool has_values_below(std::span<const HeadRecord> records, std::size_t above, st
   return values > words;
 }
 
-// A repeated header does not count.
+// Returns whether the cell's text appears again below it. A repeated header does not count.
 bool is_repeated_below(std::span<const HeadRecord> records, std::size_t row, std::size_t column) {
   const std::vector<std::string>& cells = records[row].cells;
   return std::ranges::any_of(records.subspan(row + 1), [&](const HeadRecord& other) {
@@ -85,7 +85,7 @@ bool continues_below(std::span<const HeadRecord> records, std::size_t row) {
   return continues;
 }
 
-// Whether the record is like the rows below it, and so no header.
+// Returns whether the record is like the rows below it, and so no header.
 bool looks_like_row(std::span<const HeadRecord> records, std::size_t row) {
   const std::vector<std::string>& cells = records[row].cells;
   if (has_word_above_values(records, row)) return false;
@@ -105,7 +105,7 @@ bool looks_like_row(std::span<const HeadRecord> records, std::size_t row) {
   return values > 0 && (numbers.size() < values || !are_numbers_names(numbers));
 }
 
-// The first record that is neither a title nor a row of names for groups of columns.
+// Returns the first record that is neither a title nor a row of names for groups of columns.
 std::size_t first_full_record(const TableSample& probe) {
   const std::vector<HeadRecord>& records = probe.records;
   std::size_t most_filled = 0, reach = 0;
@@ -159,7 +159,7 @@ std::size_t first_row_after_comments(const TableSample& probe) {
   return row == probe.records.end() ? 0 : static_cast<std::size_t>(row - probe.records.begin());
 }
 
-// The number of records from `row` on that are comments about the columns, such as "#types,numeric,numeric".
+// Returns the number of records from `row` on that are comments about the columns, such as "#types,numeric,numeric".
 std::size_t comments_from(std::span<const HeadRecord> records, std::size_t row) {
   const std::span<const HeadRecord> below = records.subspan(row);
   const auto rows = std::ranges::find_if_not(below, is_comment);
@@ -176,8 +176,8 @@ bool is_drawn_line(const HeadRecord& record) {
   });
 }
 
-// A row such as ",kg,cm,-": no value above the columns of values, and nothing above the others. A name that is merged
-// with the header's counts as nothing.
+// Recognises a row of units, such as ",kg,cm,-". It has no value above the columns of values, and nothing above the
+// others. A name that is merged with the header's counts as nothing.
 bool is_row_of_units(std::span<const HeadRecord> records, std::size_t row, const std::vector<std::string>& names) {
   constexpr std::size_t kLeastRowsBelow = 2;
   if (row + kLeastRowsBelow >= records.size()) return false;
@@ -216,7 +216,7 @@ bool has_only_digits(const std::string& cell) {
   return cell.find_first_not_of("0123456789") == std::string::npos;
 }
 
-// The first of two neighbouring columns that may be the two halves of numbers such as 70,5.
+// Returns the first of two neighbouring columns that may be the two halves of numbers such as 70,5.
 std::optional<std::size_t> halves_of_numbers(std::span<const HeadRecord> rows) {
   const auto has_point = [](const std::string& cell) {
     double number = 0;

@@ -21,7 +21,7 @@
 
 namespace stakemine::config {
 
-/// A record that is not empty.
+/// Holds a record that is not empty.
 struct HeadRecord {
   std::size_t index = 0;  ///< among all records
   std::uint64_t line = 0;
@@ -31,7 +31,7 @@ struct HeadRecord {
   bool is_converted = false;       ///< from Windows-1252
 };
 
-/// The first records of a sheet, or of a text that is read with one separator.
+/// Holds the first records of a sheet, or of a text that is read with one separator.
 struct TableSample {
   TableSeparator separator = TableSeparator::comma;
   std::size_t least_gap = 1;  ///< as in TableLayout
@@ -45,7 +45,7 @@ struct TableSample {
 /// Sets `header` and `has_wanted`.
 void find_header(const TextRequest& request, TableSample& probe);
 
-/// Sets the layout's `names`, `header_line` and `records_above`. \return the place of the first row among the records.
+/// Sets the layout's `names`, `header_line` and `records_above`. \return the index of the first row among the records.
 [[nodiscard]] std::size_t take_header(const std::string& path, const TableRequest& request, const TableSample& probe,
                                       TableLayout& layout);
 

@@ -17,10 +17,10 @@
 namespace stakemine::config {
 namespace {
 
-// So many records decide the separator and the header, and so many the form of numbers and dates.
+// The probed records decide the separator and the header. The sampled records decide the form of numbers and dates.
 constexpr std::size_t kProbedRecords = 64, kSampledRecords = 1000;
 
-// The whole lines of the first 256 KiB, or of more if these are few.
+// Returns the whole lines of the first 256 KiB, or of more if these are few.
 std::string head_of(const ByteSource& text) {
   constexpr std::ptrdiff_t kLeastLines = 8;
   const auto ends_line = [](char byte) { return byte == '\n' || byte == '\r'; };
@@ -103,7 +103,8 @@ void prefer_aligned_columns(const std::shared_ptr<const ByteSource>& head, std::
     probe = std::move(aligned);
 }
 
-// The words of comments may be as many as the fields of a row.
+// Counts the records of the usual width. Comments do not count, because a comment may have as many words as a row has
+// fields.
 std::size_t agreeing_rows(const TableSample& probe) {
   return static_cast<std::size_t>(std::ranges::count_if(probe.records, [&](const HeadRecord& record) {
     return record.cells.size() == probe.width && !begins_comment(record.cells.front());
@@ -224,11 +225,11 @@ void tell_of_cells(const Sheet& sheet, const TableLayout& layout) {
   std::size_t warnings = 0;
   for (std::size_t column = 0; column < formulas.size() && warnings <= kMostWarnings; ++column) {
     if (formulas[column] == 0) continue;
-    const std::string place = ++warnings > kMostWarnings
-                                  ? "further columns"
-                                  : fmt::format(R"(column "{}")", shown_text(layout.names[column]));
+    const std::string location = ++warnings > kMostWarnings
+                                     ? "further columns"
+                                     : fmt::format(R"(column "{}")", shown_text(layout.names[column]));
     warn_of_input(sheet.path(),
-                  fmt::format("{}: formulas have no saved values, and count as missing; {}", place, kSaveFormulas));
+                  fmt::format("{}: formulas have no saved values, and count as missing; {}", location, kSaveFormulas));
   }
 }
 
@@ -242,8 +243,8 @@ std::size_t most_gaps_in_line(const ByteSource& text) {
   const bool begins_line = begin == 0 || head[begin - 1] == '\n';
   if (!begins_line || end < reason || trimmed(head.substr(reason, end - reason)) != "REASON") return std::string::npos;
   std::size_t gaps = 0;
-  for (std::size_t place = begin; place <= reason; ++place)
-    if (head[place] == ' ' && head[place + 1] != ' ') ++gaps;
+  for (std::size_t position = begin; position <= reason; ++position)
+    if (head[position] == ' ' && head[position + 1] != ' ') ++gaps;
   return gaps;
 }
 
@@ -252,7 +253,7 @@ struct GapSeparators {
   std::size_t least_width, most_in_line, in_line = 0;
 
   void begin_line() { in_line = 0; }
-  // A tab for a gap that separates, and else a space.
+  // Returns a tab for a gap that separates fields, and a space for any other gap.
   char next(std::size_t width) {
     ++in_line;
     return width >= least_width && in_line <= most_in_line ? '\t' : ' ';

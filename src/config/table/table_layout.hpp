@@ -13,7 +13,7 @@
 
 namespace stakemine::config {
 
-/// The format of the numbers in a column.
+/// Describes the format of the numbers in a column.
 struct NumberStyle {
   enum class Basis {
     given,  ///< by the config; numbers with the other decimal mark are refused
@@ -47,7 +47,7 @@ struct TableLayout {
 [[nodiscard]] TableLayout find_layout(const ByteSource& text, const TableRequest& request);
 [[nodiscard]] TableLayout find_layout(const std::shared_ptr<const Sheet>& sheet, const TableRequest& request);
 
-/// The remedy for formulas that have no saved values.
+/// Messages give this remedy for formulas that have no saved values.
 inline constexpr std::string_view kSaveFormulas = "open the workbook in a spreadsheet program, and save it";
 
 /// Sets `styles` and `has_decimal_comma` from the other members.
@@ -60,8 +60,8 @@ void find_number_styles(const std::string& path, const TableRequest& request, Ta
 /// Says that texts which are not UTF-8 are taken for Windows-1252.
 void note_windows_1252(const std::string& path);
 
-/// Whether a line that begins with this text may be a comment. Among the rows, it is one if it has another number of
-/// fields than the header.
+/// Returns whether a line that begins with this text may be a comment. Among the rows, it is one if it has another
+/// number of fields than the header.
 [[nodiscard]] inline bool begins_comment(std::string_view text) {
   return (text.starts_with('#') && !is_spreadsheet_error(text)) || text.starts_with("```");
 }

@@ -145,7 +145,7 @@ bool TableReader::next() {
   return true;
 }
 
-// The first field decides for nearly all rows.
+// For nearly all rows, the first field alone shows that the row is not skipped.
 bool TableReader::is_skipped() const {
   const std::span<const std::string_view> row = records_.row();
   if (begins_like_number(row.front()) && row.front().front() != header().front().c_str()[0]) return false;
@@ -228,11 +228,11 @@ std::optional<NumberWithUnit> TableReader::read_number(std::size_t column, std::
   if (!style.is_plain && style.has_decimal_comma && is_sure && parse_with_decimal_comma(text, value))
     return if_finite();
   WrittenNumber number = read_written_number(text);
-  const std::optional<double>& own = style.has_decimal_comma ? number.with_comma : number.with_point;
+  const std::optional<double>& with_expected_mark = style.has_decimal_comma ? number.with_comma : number.with_point;
   const std::optional<double>& other = style.has_decimal_comma ? number.with_point : number.with_comma;
-  if (own) {
+  if (with_expected_mark) {
     if (!is_sure && number.is_ambiguous()) remark = Remark::assumed_mark;
-    return NumberWithUnit{*own, std::move(number.unit)};
+    return NumberWithUnit{*with_expected_mark, std::move(number.unit)};
   }
   if (!other || style.basis == NumberStyle::Basis::given) return std::nullopt;
   remark = Remark::other_mark;

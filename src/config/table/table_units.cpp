@@ -31,13 +31,13 @@ std::string duration_unit(std::string key) {
   return key;
 }
 
-// The unit as a config writes it.
+// Returns the unit as a config writes it.
 std::string config_unit(std::string_view unit, Dimension dimension) {
   std::string key = spelling_key(unit);
   if (dimension == Dimension::duration) return duration_unit(std::move(key));
   std::string prefix;
-  if (const std::size_t place = std::string_view{"kmgtp"}.find(key.c_str()[0]); place != std::string_view::npos) {
-    prefix = std::string_view{"kMGTP"}.substr(place, 1);
+  if (const std::size_t index = std::string_view{"kmgtp"}.find(key.c_str()[0]); index != std::string_view::npos) {
+    prefix = std::string_view{"kMGTP"}.substr(index, 1);
     key.erase(0, 1);
   }
   const auto is_one_of = [&](std::initializer_list<std::string_view> all) {
@@ -58,19 +58,19 @@ std::string config_unit(std::string_view unit, Dimension dimension) {
 }
 
 // In "rtt_min", "latency_us_east" and "ping_30_days", the words for times mean something else.
-bool may_be_unit_of_time(std::string_view name, const std::vector<std::string>& words, std::size_t place) {
-  for (const std::string& enclosed : {"(" + words[place] + ")", "[" + words[place] + "]"})
+bool may_be_unit_of_time(std::string_view name, const std::vector<std::string>& words, std::size_t index) {
+  for (const std::string& enclosed : {"(" + words[index] + ")", "[" + words[index] + "]"})
     if (name.find(enclosed) != std::string_view::npos) return true;
-  const std::string key = spelling_key(words[place]);
-  const bool is_last = place + 1 == words.size();
+  const std::string key = spelling_key(words[index]);
+  const bool is_last = index + 1 == words.size();
   if (key == "s" || key == "us") return is_last;
   if (in_base_unit(1, key, Dimension::duration).value_or(0) <= 1) return true;
-  // In "time_h" and "duration_min", they do not.
-  const std::string before = name_key(name.substr(0, name.rfind(words[place])));
+  // In "time_h" and "duration_min", the last word is a unit, because the rest of the name is a word for a time.
+  const std::string before = name_key(name.substr(0, name.rfind(words[index])));
   for (const std::string_view time : {"t", "time", "timestamp", "eventtime", "tasktime", "duration", "runtime",
                                       "walltime", "elapsed", "elapsedtime", "downfrom", "upat"})
     if (is_last && before == time) return true;
-  const bool follows_number = place > 0 && words[place - 1].find_first_not_of("0123456789") == std::string::npos;
+  const bool follows_number = index > 0 && words[index - 1].find_first_not_of("0123456789") == std::string::npos;
   return is_last && key.ends_with('s') && !follows_number;
 }
 
@@ -91,8 +91,8 @@ std::string unit_in_name(std::string_view name, Dimension dimension) {
   const std::vector<std::string> words = words_of_name(name);
   for (std::size_t i = words.size(); i-- > 0;) {
     if (dimension == Dimension::duration && !may_be_unit_of_time(name, words, i)) continue;
-    const auto is_at = [&](std::size_t place, std::string_view word) {
-      return place < words.size() && spelling_key(words[place]) == word;
+    const auto is_at = [&](std::size_t index, std::string_view word) {
+      return index < words.size() && spelling_key(words[index]) == word;
     };
     const std::size_t after = is_at(i + 1, "per") ? i + 2 : i + 1;
     const bool is_rate = is_at(after, "s") || is_at(after, "sec") || is_at(after, "second");

@@ -143,7 +143,8 @@ class TaskRows {
 
 // Slurm lists resources as "cpu=4,mem=8G". A load in percent may be a little above 100 on one core.
 bool shows_several_cores(std::string_view name, std::string_view cell) {
-  if (const std::size_t place = cell.find("cpu="); place != std::string_view::npos) cell.remove_prefix(place + 4);
+  if (const std::size_t position = cell.find("cpu="); position != std::string_view::npos)
+    cell.remove_prefix(position + 4);
   double number = 0;
   std::from_chars(cell.data(), cell.data() + cell.size(), number);
   return number > (name == "%cpu" || name == "mean_load" || cell.ends_with('%') ? 150 : 1);
@@ -153,7 +154,7 @@ bool shows_dependency(std::string_view, std::string_view cell) {
   return !is_gap(cell) && cell != "[]" && cell != "(null)";
 }
 
-// What a table may say about its tasks, and the simulation does not model.
+// Describes a fact that a table may state about its tasks, but that the simulation does not model.
 struct UnmodelledFact {
   ColumnRole role;
   bool (*is_shown)(std::string_view name, std::string_view cell);

@@ -13,10 +13,10 @@ namespace stakemine::config {
 
 inline constexpr double kLongestTask_s = 1e9;
 
-/// A column such as "status" or "job_state" in which most rows have a word such as "completed" or "failed".
+/// Finds a column such as "status" or "job_state" in which most rows have a word such as "completed" or "failed".
 [[nodiscard]] std::optional<std::size_t> task_state_column(const TableReader& table);
 
-/// The columns that tell whether a row is a task, and whether it has ended.
+/// These columns tell whether a row is a task, and whether it has ended.
 struct TaskRowColumns {
   explicit TaskRowColumns(const TableReader& table);
   std::optional<std::size_t> job, state, exit_code;

@@ -55,7 +55,7 @@ class GzipStream {
   GzipStream(const GzipStream&) = delete;
   GzipStream& operator=(const GzipStream&) = delete;
 
-  // \return false at the end.
+  // Appends the next piece to the text. Returns false at the end of the file.
   bool unpack_more(TextInMemory& text) {
     if (stream_.avail_in == 0) {
       stream_.avail_in = static_cast<uInt>(packed_.read(offset_, in_));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// A text that grows in memory while a file is unpacked or converted.
+/// Holds a text that grows in memory while a file is unpacked or converted.
 #pragma once
 
 #include "stakemine/config/text_file.hpp"

@@ -18,7 +18,7 @@ class UnansweredPings {
   /// \param table must outlive this. \param latencies a column.
   UnansweredPings(const TableReader& table, std::size_t latencies);
 
-  /// Whether the current row is such a row.
+  /// Returns whether the current row is such a row.
   [[nodiscard]] bool is_in_row() const;
   /// Remembers that the 0 of the current row counts as a latency.
   void keep_row() { kept_.add(table_.line()); }

@@ -20,7 +20,8 @@
 namespace stakemine::config {
 namespace {
 
-// Whether a sheet has most of these names in the row of the wanted column. One that cannot be read is no such table.
+// Returns whether a sheet has most of these names in the row of the wanted column. One that cannot be read is no such
+// table.
 bool has_same_columns(const std::function<std::shared_ptr<const Sheet>()>& read, const std::string& column,
                       const std::vector<std::string>& names) {
   try {
@@ -32,7 +33,7 @@ bool has_same_columns(const std::function<std::shared_ptr<const Sheet>()>& read,
   }
 }
 
-// The sheet that the format names, or else the largest that has the wanted column, or else the largest.
+// Returns the sheet that the format names, or else the largest that has the wanted column, or else the largest.
 std::shared_ptr<const Sheet> choose_sheet(const ZipArchive& zip, const std::string& file, const TextRequest& request) {
   const double memory_bytes = request.memory_bytes ? *request.memory_bytes : usable_memory_bytes();
   const Workbook book = read_workbook(zip, file, memory_bytes);

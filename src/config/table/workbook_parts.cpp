@@ -31,7 +31,7 @@ struct PartLink {
   std::string type, file;
 };
 
-// The links of a part to files that exist, by their identifiers. \param part empty: the archive itself.
+// Returns the links of a part to files that exist, by their identifiers. \param part empty: the archive itself.
 std::map<std::string, PartLink, std::less<>> links_of(const ZipArchive& zip, const std::filesystem::path& part) {
   std::map<std::string, PartLink, std::less<>> links;
   const std::filesystem::path folder = part.parent_path();
@@ -51,15 +51,16 @@ std::map<std::string, PartLink, std::less<>> links_of(const ZipArchive& zip, con
 }
 
 std::vector<NumberFormat> read_formats(const ZipArchive& zip, const std::string& file) {
-  std::map<std::size_t, NumberFormat> own;
+  std::map<std::size_t, NumberFormat> custom_formats;
   std::vector<NumberFormat> formats;
   bool is_of_cells = false;
   const auto open = [&](const XmlTag& tag) {
     const std::size_t id = whole_number_in(tag.attribute("numFmtId"));
-    if (tag.name == "numFmt") own.emplace(id, format_of_code(tag.attribute("formatCode")));
-    if (tag.name == "xf" && is_of_cells) formats.push_back(own.contains(id) ? own.at(id) : built_in_format(id));
+    if (tag.name == "numFmt") custom_formats.emplace(id, format_of_code(tag.attribute("formatCode")));
+    if (tag.name == "xf" && is_of_cells)
+      formats.push_back(custom_formats.contains(id) ? custom_formats.at(id) : built_in_format(id));
     is_of_cells = is_of_cells || tag.name == "cellXfs";
-    check_entries(zip, own.size() + formats.size(), "formats");
+    check_entries(zip, custom_formats.size() + formats.size(), "formats");
   };
   const auto close = [&](std::string_view name, std::string_view) { is_of_cells = is_of_cells && name != "cellXfs"; };
   zip.read_xml(file, {open, close});
@@ -111,7 +112,7 @@ struct CellReference {
   std::size_t column = 0, row = 0;
 };
 
-// \param text such as "AB12".
+// Reads a reference such as "AB12".
 CellReference read_reference(std::string_view text) {
   constexpr std::size_t kMostLetters = 4;
   CellReference reference;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The parts of an xlsx workbook, as ECMA-376, Office Open XML, defines them.
+/// Reads the parts of an xlsx workbook, as ECMA-376, Office Open XML, defines them.
 #pragma once
 
 #include "config/table/sheet.hpp"
@@ -24,7 +24,7 @@ struct SheetPart {
   bool is_hidden = false;
 };
 
-/// The texts that cells name by their index.
+/// Holds the texts that cells name by their index.
 struct SharedTexts {
   std::string all;
   std::vector<std::uint32_t> ends;  ///< of each text in `all`
@@ -44,7 +44,7 @@ struct Workbook {
   bool must_be_calculated = false;  ///< The program that wrote it could not compute formulas.
 };
 
-/// The file that lists the sheets; nothing if the archive is no xlsx workbook.
+/// Returns the file that lists the sheets, or nothing if the archive is not an xlsx workbook.
 [[nodiscard]] std::optional<std::string> find_workbook_file(const ZipArchive& zip);
 
 /// These two throw UserError if the workbook is damaged, or passes a limit or the memory.

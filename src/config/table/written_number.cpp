@@ -15,8 +15,8 @@ namespace {
 
 constexpr std::string_view kDigits = "0123456789";
 
-bool has_digit_at(std::string_view text, std::size_t place) {
-  return place < text.size() && text[place] >= '0' && text[place] <= '9';
+bool has_digit_at(std::string_view text, std::size_t position) {
+  return position < text.size() && text[position] >= '0' && text[position] <= '9';
 }
 
 // Replaces typographic signs, spaces and digits by those of ASCII.
@@ -70,7 +70,7 @@ std::string_view take_exponent(std::string_view& text) {
   return exponent;
 }
 
-// Whether one separator divides the digits into thousands, or as in India: 12,34,567.
+// Returns whether one separator divides the digits into thousands, or as in India: 12,34,567.
 bool is_in_thousands(std::string_view whole) {
   const std::size_t first = whole.find_first_not_of(kDigits);
   if (first == std::string_view::npos) return true;
@@ -88,8 +88,9 @@ bool is_in_thousands(std::string_view whole) {
 
 std::optional<double> value_with_mark(std::string_view digits, char mark, std::string_view sign,
                                       std::string_view exponent) {
-  const std::size_t place = std::min(digits.find(mark), digits.size());
-  const std::string_view whole = digits.substr(0, place), fraction = digits.substr(std::min(place + 1, digits.size()));
+  const std::size_t position = std::min(digits.find(mark), digits.size());
+  const std::string_view whole = digits.substr(0, position),
+                         fraction = digits.substr(std::min(position + 1, digits.size()));
   if (!is_in_thousands(whole) || fraction.find_first_not_of(kDigits) != std::string_view::npos) return std::nullopt;
   if (!exponent.empty() && whole.find_first_not_of(kDigits) != std::string_view::npos) return std::nullopt;
   std::string plain = sign == "-" ? "-" : "";

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Numbers as people and spreadsheets write them: "+1.5", "1,712.7", "1.712,7", "1 712", "$12", "45 %", "100 Mbps".
+/// Reads numbers as people and spreadsheets write them: "+1.5", "1,712.7", "1.712,7", "1 712", "$12", "45 %",
+/// "100 Mbps".
 #pragma once
 
 #include "stakemine/config/table_reader.hpp"
@@ -10,7 +11,7 @@
 
 namespace stakemine::config {
 
-/// The two readings of a text. Both are finite; both are absent if the text is no number.
+/// Holds the two readings of a text. Both are finite; both are absent if the text is no number.
 struct WrittenNumber {
   std::optional<double> with_point;  ///< if a point is the decimal mark
   std::optional<double> with_comma;  ///< if a comma is
@@ -19,14 +20,14 @@ struct WrittenNumber {
   bool is_unit_apart = false;
 
   [[nodiscard]] bool exists() const { return with_point || with_comma; }
-  /// Such as "1,234" and "1.234".
+  /// Returns whether the two readings differ, as they do for "1,234" and "1.234".
   [[nodiscard]] bool is_ambiguous() const { return with_point && with_comma && *with_point != *with_comma; }
 };
 
 /// \param text trimmed UTF-8.
 [[nodiscard]] WrittenNumber read_written_number(std::string_view text);
 
-/// The number in the text of a workbook's cell whose type is not `text`; nothing for a date and the like.
+/// Returns the number in the text of a workbook's cell whose type is not `text`, or nothing for a date and the like.
 [[nodiscard]] std::optional<NumberWithUnit> stored_number(std::string_view text);
 
 }  // namespace stakemine::config

@@ -89,13 +89,13 @@ ZipArchive::ZipArchive(const std::string& path) : path_(path) {
     std::array<char, 1024> name{};
     if (unzGetCurrentFileInfo64(opened, &info, name.data(), name.size() - 1, nullptr, 0, nullptr, 0) != UNZ_OK)
       refuse_damage();
-    unz64_file_pos place{};
-    if (unzGetFilePos64(opened, &place) != UNZ_OK) refuse_damage();
+    unz64_file_pos position{};
+    if (unzGetFilePos64(opened, &position) != UNZ_OK) refuse_damage();
     std::string plain = plain_name(name.data());
     plain.erase(0, plain.find_first_not_of('/'));
     files_.emplace(std::move(plain),
-                   Entry{info.uncompressed_size, static_cast<std::uint64_t>(place.pos_in_zip_directory),
-                         static_cast<std::uint64_t>(place.num_of_file)});
+                   Entry{info.uncompressed_size, static_cast<std::uint64_t>(position.pos_in_zip_directory),
+                         static_cast<std::uint64_t>(position.num_of_file)});
   }
 }
 
@@ -130,10 +130,10 @@ void ZipArchive::read(const std::string& name, const std::function<void(std::str
   const Entry& entry = file->second;
   TextInMemory{path_, std::numeric_limits<double>::infinity()}.check_size(entry.bytes);
   unzFile archive = archive_.get();
-  unz64_file_pos place{};  // The types of its members differ between the two kinds of minizip.
-  place.pos_in_zip_directory = static_cast<decltype(place.pos_in_zip_directory)>(entry.offset);
-  place.num_of_file = static_cast<decltype(place.num_of_file)>(entry.index);
-  if (unzGoToFilePos64(archive, &place) != UNZ_OK || unzOpenCurrentFile(archive) != UNZ_OK) refuse_damage();
+  unz64_file_pos position{};  // The types of its members differ between the two kinds of minizip.
+  position.pos_in_zip_directory = static_cast<decltype(position.pos_in_zip_directory)>(entry.offset);
+  position.num_of_file = static_cast<decltype(position.num_of_file)>(entry.index);
+  if (unzGoToFilePos64(archive, &position) != UNZ_OK || unzOpenCurrentFile(archive) != UNZ_OK) refuse_damage();
   std::vector<char> piece(std::size_t{1} << 16);
   std::uint64_t total = 0;
   for (;;) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The files in a zip archive, and the XML in them.
+/// Reads the files in a zip archive, and the XML in them.
 #pragma once
 
 #include <cstddef>
@@ -13,12 +13,12 @@
 
 namespace stakemine::config {
 
-/// An opening tag. Names are without their namespace.
+/// Describes an opening tag. Names are without their namespace.
 struct XmlTag {
   std::string_view name;
   const char* const* attributes = nullptr;  ///< names and values in turn, then null
 
-  /// Empty if the tag does not have it.
+  /// Returns an empty text if the tag does not have the attribute.
   [[nodiscard]] std::string_view attribute(std::string_view wanted) const;
 };
 
@@ -28,7 +28,7 @@ struct XmlHandlers {
   std::function<void(std::string_view name, std::string_view text)> close{};
 };
 
-/// Limits of an XML file, beside CsvLimits::kFieldBytes for a tag and for a text.
+/// The tags of an XML file may nest this deep. CsvLimits::kFieldBytes limits the size of a tag and of a text.
 inline constexpr std::size_t kDeepestXmlNesting = 64;
 
 /// Files are known by their plain_name(). All functions throw UserError if the archive is damaged or passes a limit.
@@ -36,13 +36,13 @@ class ZipArchive {
  public:
   explicit ZipArchive(const std::string& path);
 
-  /// The name in small letters, with "/" for each backslash, because programs differ in both.
+  /// Returns the name in small letters, with "/" for each backslash, because programs differ in both.
   [[nodiscard]] static std::string plain_name(std::string_view name);
 
   [[nodiscard]] const std::string& path() const { return path_; }
   [[nodiscard]] std::vector<std::string> names() const;
   [[nodiscard]] bool has(const std::string& name) const { return files_.contains(name); }
-  /// The unpacked size of a file that the archive has.
+  /// Returns the unpacked size of a file that the archive has.
   [[nodiscard]] std::uint64_t bytes_of(const std::string& name) const { return files_.find(name)->second.bytes; }
   /// Passes on the bytes of a file in pieces. A file of more than kMostUnpackedBytes is refused.
   void read(const std::string& name, const std::function<void(std::string_view)>& take) const;
