@@ -140,7 +140,7 @@ struct ChangedField {
         assignment += "/" + (key = token);
     assignment += "=" + value;
     const auto* const found =
-        std::ranges::find_if(kChangeNames, [&](const ChangeName& one) { return matches(one.pattern); });
+        std::ranges::find_if(kChangeNames, [&](const ChangeName& candidate) { return matches(candidate.pattern); });
     if (found != kChangeNames.end()) row = found;
   }
 

@@ -149,9 +149,10 @@ std::vector<Clause> notes_on_line(const ScaleReport& report, const DecisionLine&
   std::vector<Clause> notes{doubt_about_line(report, line)};
   std::ranges::copy(facts_of_line(report, line), std::back_inserter(notes));
   std::ranges::copy(side_effects_of_line(report, line), std::back_inserter(notes));
-  const std::optional<DecisionLine>& own = report.search.decision->own;
+  const std::optional<DecisionLine>& main_line = report.search.decision->own;
   for (const std::string& caution : line.design.cautions)
-    if (!own || &line == &*own || std::ranges::count(own->design.cautions, caution) == 0) notes.emplace_back(caution);
+    if (!main_line || &line == &*main_line || std::ranges::count(main_line->design.cautions, caution) == 0)
+      notes.emplace_back(caution);
   return notes;
 }
 

@@ -35,9 +35,9 @@ bool is_adversity(const std::vector<std::string>& path, const experiment::Experi
   std::size_t group = 0;
   if (path.front() != "miners" || path.size() < 3) return path.front() == "seed";
   if (path[2] == "behavior" || path[2] == "identities") return true;
-  for (const experiment::MinerGroup& one : config.miners)
-    if (const std::string index = std::to_string(group++); path[1] == index || path[1] == one.name)
-      return !one.behavior.make()->is_honest();
+  for (const experiment::MinerGroup& miners : config.miners)
+    if (const std::string index = std::to_string(group++); path[1] == index || path[1] == miners.name)
+      return !miners.behavior.make()->is_honest();
   return false;
 }
 
@@ -65,8 +65,8 @@ class DesignFindings {
 
   void basis(std::string_view topic, Clause clause) { findings_.add(topic, FindingRank::basis, std::move(clause)); }
   [[nodiscard]] const study::Design& chosen() const { return study_->chosen_design(); }
-  [[nodiscard]] bool is_rival(const study::Design& one) const {
-    return &one != &chosen() && study_->verdict_on(one) == "meets";
+  [[nodiscard]] bool is_rival(const study::Design& design) const {
+    return &design != &chosen() && study_->verdict_on(design) == "meets";
   }
 
   // The best designs that meet the goal, the better ones that miss it least, and one without a result.
@@ -75,40 +75,41 @@ class DesignFindings {
     const study::Standing best = study::standing_of(*goal_, study_->chosen);
     std::map<study::Standing::Tier, int> room{{meets, 5}, {misses, 3}, {has_no_result, 1}};
     Designs shown;
-    for (const study::Design* one : ranked_) {
-      const study::Standing own = study::standing_of(*goal_, *one);
-      const auto index = static_cast<std::size_t>(one - study_->result.designs.data());
-      const bool is_telling = own.meets()
-                                  ? one->has_all_seeds && study_->verdict_on(*one) != kTooClose
-                                  : own.tier == has_no_result || !best.meets() || own.objective < best.objective;
-      if ((is_telling && !one->runs.empty() && room[own.tier]-- > 0) || index == study_->result.chosen)
-        shown.push_back(one);
+    for (const study::Design* design : ranked_) {
+      const study::Standing standing = study::standing_of(*goal_, *design);
+      const auto index = static_cast<std::size_t>(design - study_->result.designs.data());
+      const bool is_telling =
+          standing.meets() ? design->has_all_seeds && study_->verdict_on(*design) != kTooClose
+                           : standing.tier == has_no_result || !best.meets() || standing.objective < best.objective;
+      if ((is_telling && !design->runs.empty() && room[standing.tier]-- > 0) || index == study_->result.chosen)
+        shown.push_back(design);
     }
     return shown;
   }
 
   [[nodiscard]] SearchRows rows_of(const Designs& designs) const {
     SearchRows rows;
-    for (const study::Design* one : designs)
-      rows.add("`" + study_->name_of(*one) + "`", one->runs).is_rejected = study_->is_met() && one != &chosen();
+    for (const study::Design* design : designs)
+      rows.add("`" + study_->name_of(*design) + "`", design->runs).is_rejected =
+          study_->is_met() && design != &chosen();
     return rows;
   }
 
   [[nodiscard]] Clause mean(const study::Design& design, std::size_t metric) const {
     MeanColumn column{figure_path_of(study_->sweep->sweep_config().metrics[metric]), study_->currency,
                       study_->is_plan ? "plan.csv" : "sweep.csv", study_->metrics[metric]};
-    for (const study::Requirement& one : goal_->requirements)
-      if (!one.is_implied && one.figure.metric == metric) column.limit = one.condition.limit;
+    for (const study::Requirement& requirement : goal_->requirements)
+      if (!requirement.is_implied && requirement.figure.metric == metric) column.limit = requirement.condition.limit;
     const std::vector<study::Observation> values = design.observations(metric);
     std::vector<std::uint64_t> rows;
     for (const study::RunView& run : design.runs) rows.push_back(run.row);
     return column.cell(values, rows.size(), config::Value::make_object(), rows).of(study_->name_of(design));
   }
 
-  [[nodiscard]] RankPlace place_of(const study::Design& design) const {
+  [[nodiscard]] RankPlace rank_of(const study::Design& design) const {
     if (!is_rival(design)) return RankPlace::set_aside;
-    const auto candidate = [metric = goal_->objective.metric](const study::Design& one) {
-      return SweepOption{.estimate = one.estimate(metric)};
+    const auto candidate = [metric = goal_->objective.metric](const study::Design& compared) {
+      return SweepOption{.estimate = compared.estimate(metric)};
     };
     return place_beside(candidate(chosen()), candidate(design));
   }
@@ -120,34 +121,39 @@ class DesignFindings {
       table.caption = fmt::format("{} of the designs, the best first", designs.size());
     for (std::size_t axis = 0; axis < study_->sweep->axes().size(); ++axis)
       table.add_column(study_->sweep->axes()[axis].name, designs,
-                       [&](const auto* one) { return shown_label(*study_->sweep, axis, one->labels[axis]); });
+                       [&](const auto* design) { return shown_label(*study_->sweep, axis, design->labels[axis]); });
     std::vector<std::string> shown;
     for (std::size_t metric = 0; metric < metrics.size(); ++metric) {
       // A sweep adds these two for itself. The first is a key figure, and the second is in the row of the machines.
       const std::string path = figure_path_of(metrics[metric]);
       if ((path == "lost_share" || path == "tree/aggregators") && std::ranges::count(asked_, path) == 0) continue;
       shown.push_back(path == "cost/per_round" ? "cost/total" : path);  // One cost is enough.
-      table.add_column(head_of_metric(metrics[metric]), designs, [&](const auto* one) { return mean(*one, metric); });
+      table.add_column(head_of_metric(metrics[metric]), designs,
+                       [&](const auto* design) { return mean(*design, metric); });
     }
     const std::size_t asked = table.heads.size();
     add_key_columns(table, rows_of(designs).rows(), shown, study_->currency);
     add_spare_columns(table, asked, study_->currency);
-    table.add_words("result", designs, [&](const study::Design* one) {
-      std::string text = study_->fault_of(*one);
-      if (text.empty()) text = place_of(*one) < RankPlace::worse ? name_of(place_of(*one)) : study_->verdict_on(*one);
-      return one->has_all_seeds || one->runs.empty() ? text
-                                                     : fmt::format("{} ({})", text, plural(one->runs.size(), "seed"));
+    table.add_words("result", designs, [&](const study::Design* design) {
+      std::string text = study_->fault_of(*design);
+      if (text.empty())
+        text = rank_of(*design) < RankPlace::worse ? name_of(rank_of(*design)) : study_->verdict_on(*design);
+      return design->has_all_seeds || design->runs.empty()
+                 ? text
+                 : fmt::format("{} ({})", text, plural(design->runs.size(), "seed"));
     });
     return table;
   }
 
   // Such as "36 s: 0.07 EUR", for the limit that is looser by this share.
   [[nodiscard]] Clause effect_of_limit(std::size_t index, double share) const {
-    const study::Requirement& own = goal_->requirements[index];
+    const study::Requirement& requirement = goal_->requirements[index];
     const study::Goal changed = goal_->loosened(index, share);
     const double limit = changed.requirements[index].condition.limit;
-    if (limit == own.condition.limit || !range_of(figure_of(own.figure.path).unit).contains(limit)) return {};
-    const std::string text = with_currency(format_result(own.figure.path, limit), own.figure.path, study_->currency);
+    if (limit == requirement.condition.limit || !range_of(figure_of(requirement.figure.path).unit).contains(limit))
+      return {};
+    const std::string text =
+        with_currency(format_result(requirement.figure.path, limit), requirement.figure.path, study_->currency);
     const auto best = share > 0 ? study_->trade_offs[index].looser : study_->trade_offs[index].tighter;
     if (!best) return say("{}: not met", text);
     if (best == study_->result.chosen) return say("{}: no change", text);
@@ -168,8 +174,8 @@ class DesignFindings {
 
   [[nodiscard]] std::string unlucky_designs() const {
     std::vector<std::string> names;
-    for (const study::Design* one : ranked_)
-      if (has_ended_ && study::sample_of(*goal_, *one).may_hold()) names.push_back(study_->name_of(*one));
+    for (const study::Design* design : ranked_)
+      if (has_ended_ && study::sample_of(*goal_, *design).may_hold()) names.push_back(study_->name_of(*design));
     return unlucky_candidates(names, "repetitions");
   }
 
@@ -183,8 +189,8 @@ class DesignFindings {
     const bool is_safer = checks.size() > 1 && checks.back().ruling == study::Ruling::confirmed;
     Designs meeting{&chosen()};
     std::map<RankPlace, std::vector<std::string>> names;
-    for (const study::Design* one : ranked_)
-      if (is_rival(*one)) names[place_of(*meeting.emplace_back(one))].push_back(study_->name_of(*one));
+    for (const study::Design* design : ranked_)
+      if (is_rival(*design)) names[rank_of(*meeting.emplace_back(design))].push_back(study_->name_of(*design));
     const char* const within = is_safer ? " safely within the conditions" : " within the conditions";
     return say(
         "{} {}{}{}: `{}`{}, {}{}{}", goal_->direction == study::PlanGoal::least ? "Lowest" : "Highest",
@@ -213,8 +219,8 @@ class DesignFindings {
   }
 
   void add_check() {
-    const study::DesignCheck none, *const own = study_->result.check_of(study_->result.chosen);
-    const study::DesignCheck& check = own != nullptr ? *own : none;
+    const study::DesignCheck none, *const of_chosen = study_->result.check_of(study_->result.chosen);
+    const study::DesignCheck& check = of_chosen != nullptr ? *of_chosen : none;
     add_ruling(findings_, check.ruling, text_of(check));
     if (std::ranges::any_of(chosen().changes, study::sets_time_limit)) {
       if (check.slower.runs.empty())
@@ -223,7 +229,7 @@ class DesignFindings {
       findings_.keep("margin", FindingRank::basis, text_of(check));
     }
     for (const study::DesignCheck& other : study_->result.checks)
-      if (&other != own)
+      if (&other != of_chosen)
         findings_.add("check", FindingRank::detail, say("`{}`. {}", study_->name_of(other.design), text_of(other)),
                       "rejected");
   }
@@ -238,17 +244,17 @@ class DesignFindings {
           "machines", kRow,
           say("{}{} for {}", plural(study_->servers, "server"),
               aggregators > 0 ? " and " + plural(aggregators, "aggregator") : "", plural(study_->miners, "miner")));
-    for (const study::Requirement& one : goal_->requirements) {
-      if (one.is_implied && !one.work) findings_.add("implied", kRow, kStopRule);
-      if (one.work) findings_.add("loss", kRow, rule_of_measure(*one.work), "implied");
+    for (const study::Requirement& requirement : goal_->requirements) {
+      if (requirement.is_implied && !requirement.work) findings_.add("implied", kRow, kStopRule);
+      if (requirement.work) findings_.add("loss", kRow, rule_of_measure(*requirement.work), "implied");
     }
     std::vector<std::string> ends;
     for (const std::size_t axis : study_->result.axes_at_end) ends.push_back(study_->sweep->axes()[axis].name);
     findings_.add("range", kRow, listed_words(ends), "at an end of its range");
     const auto failed = std::ranges::count_if(
-        ranked_, [&](const auto* one) { return !one->runs.empty() && !study::criteria_of(*goal_, *one); });
+        ranked_, [&](const auto* design) { return !design->runs.empty() && !study::criteria_of(*goal_, *design); });
     if (failed > 0) findings_.add("failures", kRow, plural(static_cast<std::uint64_t>(failed), "design"), "no result");
-    const auto refused = std::ranges::find_if(ranked_, [](const auto* one) { return !one->refusal.empty(); });
+    const auto refused = std::ranges::find_if(ranked_, [](const auto* design) { return !design->refusal.empty(); });
     if (refused != ranked_.end())
       findings_.add("skipped", kRow,
                     say("{} that the config refuses, such as `{}` ({})", plural(study_->skipped_count(), "design"),

@@ -100,14 +100,14 @@ std::vector<const study::Design*> DesignStudy::ranked() const {
   for (const study::Design& design : result.designs) standings.emplace_back(study::standing_of(goal, design), &design);
   std::ranges::sort(standings);
   std::vector<const study::Design*> designs(standings.size());
-  std::ranges::transform(standings, designs.begin(), [](const auto& one) { return one.second; });
+  std::ranges::transform(standings, designs.begin(), [](const auto& entry) { return entry.second; });
   return designs;
 }
 
 std::vector<std::string> DesignStudy::asked_paths() const {
   std::vector<std::string> paths{goal.objective.path};
-  for (const study::Requirement& one : goal.requirements)
-    if (!one.is_implied) paths.push_back(one.figure.path);
+  for (const study::Requirement& requirement : goal.requirements)
+    if (!requirement.is_implied) paths.push_back(requirement.figure.path);
   return paths;
 }
 

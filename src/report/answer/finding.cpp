@@ -40,7 +40,8 @@ void write_shown_figure(config::JsonWriter& json, const ShownFigure& figure) {
 }  // namespace
 
 Clause& Clause::operator+=(const Clause& more) {
-  for (const Number& one : more.numbers) numbers.push_back({one.exact, text.size() + one.begin, one.length});
+  for (const Number& number : more.numbers)
+    numbers.push_back({number.exact, text.size() + number.begin, number.length});
   text += more.text;
   figures.insert(figures.end(), more.figures.begin(), more.figures.end());
   return *this;
@@ -54,13 +55,14 @@ Clause Clause::of(const std::string& subject) const {
 
 void Clause::write_numbers(const std::function<std::string(const CellNumber&)>& text_of) {
   const std::size_t before = text.size();
-  for (Number& one : numbers) {
-    one.begin = one.begin + text.size() - before;
-    const std::string written = text_of(one.exact);
+  for (Number& number : numbers) {
+    number.begin = number.begin + text.size() - before;
+    const std::string written = text_of(number.exact);
     if (written.empty()) continue;
     for (ShownFigure& figure : figures)
-      if (figure.value == one.exact.value && figure.text == text.substr(one.begin, one.length)) figure.text = written;
-    text.replace(one.begin, std::exchange(one.length, written.size()), written);
+      if (figure.value == number.exact.value && figure.text == text.substr(number.begin, number.length))
+        figure.text = written;
+    text.replace(number.begin, std::exchange(number.length, written.size()), written);
   }
 }
 
@@ -128,10 +130,11 @@ void ResultTable::add_ratios(std::string_view beside, std::string head, std::spa
     return ratio && std::isfinite(*ratio) && *ratio > 0 ? factor_text(*ratio) : "";
   };
   const auto says_nothing = [](const std::string& text) { return text.empty() || text == factor_text(1); };
-  const std::ptrdiff_t place = std::ranges::find(heads, beside) - heads.begin() + 1;
-  if (place > std::ssize(heads) || std::ranges::all_of(ratios, says_nothing, text_of)) return;
-  heads.insert(heads.begin() + place, std::move(head));
-  for (std::size_t row = 0; row < rows.size(); ++row) rows[row].insert(rows[row].begin() + place, text_of(ratios[row]));
+  const std::ptrdiff_t column = std::ranges::find(heads, beside) - heads.begin() + 1;
+  if (column > std::ssize(heads) || std::ranges::all_of(ratios, says_nothing, text_of)) return;
+  heads.insert(heads.begin() + column, std::move(head));
+  for (std::size_t row = 0; row < rows.size(); ++row)
+    rows[row].insert(rows[row].begin() + column, text_of(ratios[row]));
 }
 
 void Findings::add(std::string_view topic, FindingRank rank, Clause clause, std::string_view label) {
@@ -141,7 +144,8 @@ void Findings::add(std::string_view topic, FindingRank rank, Clause clause, std:
 void Findings::add(Finding finding, Verbosity least, std::string_view label) {
   if (finding.clause.empty()) return;
   if (finding.rank == FindingRank::answer)
-    finding.clause.write_numbers([&](const CellNumber& one) { return cells_.contains(one) ? cells_.at(one) : ""; });
+    finding.clause.write_numbers(
+        [&](const CellNumber& number) { return cells_.contains(number) ? cells_.at(number) : ""; });
   const FindingRank rank = least == Verbosity::verbose ? FindingRank::detail : finding.rank;
   if (label.empty() && (rank == FindingRank::card || rank >= FindingRank::line))
     label = finding.rank == FindingRank::warning ? name_of_rank(finding.rank) : finding.topic;
@@ -216,12 +220,12 @@ void Findings::add_superseded_answer(std::string_view topic, std::string_view la
 
 void Findings::lead_answer_with(std::string_view topic) {
   std::ranges::stable_partition(
-      all_, [&](const Finding& one) { return one.rank == FindingRank::answer && one.topic == topic; });
+      all_, [&](const Finding& finding) { return finding.rank == FindingRank::answer && finding.topic == topic; });
 }
 
 void Findings::keep(std::string_view topic, FindingRank rank, Clause clause, std::string kind) {
-  const auto has_it = [&](const Finding& one) {
-    return one.topic == topic && (rank != FindingRank::card || one.rank == rank);
+  const auto has_it = [&](const Finding& finding) {
+    return finding.topic == topic && (rank != FindingRank::card || finding.rank == rank);
   };
   if (!clause.empty() && std::ranges::none_of(all_, has_it) && std::ranges::none_of(only_stored_, has_it))
     only_stored_.push_back({std::string{topic}, rank, std::move(clause), std::move(kind)});
@@ -237,9 +241,9 @@ std::vector<std::string> Findings::texts(std::initializer_list<FindingRank> rank
 Answer Findings::answer() const {
   const std::vector<std::string> verdicts = texts({FindingRank::answer});
   std::vector<Clause> basis;
-  for (const Finding& one : all_)
-    if (const std::string& text = one.clause.text;
-        (one.rank == FindingRank::warning || one.rank == FindingRank::basis) && one.topic != kCommandTopic)
+  for (const Finding& finding : all_)
+    if (const std::string& text = finding.clause.text;
+        (finding.rank == FindingRank::warning || finding.rank == FindingRank::basis) && finding.topic != kCommandTopic)
       basis.emplace_back(capitalised(text) + (text.ends_with('.') || text.starts_with("--") ? "" : "."));
   return {join_clauses({verdicts.begin(), verdicts.end()}, " ").text, join_clauses(basis, " ").text};
 }
@@ -306,7 +310,7 @@ std::vector<ResultPart> read_result_parts(const config::Value& parts) {
 void Findings::write(config::JsonWriter& json) const {
   JsonMembers members{json};
   std::vector<Finding> ordered = all_;
-  std::ranges::stable_partition(ordered, [](const Finding& one) { return one.rank == FindingRank::answer; });
+  std::ranges::stable_partition(ordered, [](const Finding& finding) { return finding.rank == FindingRank::answer; });
   ordered.insert(ordered.end(), only_stored_.begin(), only_stored_.end());
   json.begin_array();
   for (const Finding& finding : ordered) {

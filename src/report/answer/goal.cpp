@@ -168,10 +168,10 @@ std::string currency_in(const std::string& condition) {
 }
 
 void check_currency(const std::string& condition, const ExperimentConfig& config, const std::string& place) {
-  const std::string written = currency_in(condition), own = config.prices ? config.prices->currency : "";
-  if (!written.empty() && written != own)
+  const std::string written = currency_in(condition), configured = config.prices ? config.prices->currency : "";
+  if (!written.empty() && written != configured)
     throw UserError(fmt::format(R"({}: "{}" is not in the currency of /prices; expected {}a number without a currency)",
-                                place, condition, own.empty() ? "" : own + ", or "));
+                                place, condition, configured.empty() ? "" : configured + ", or "));
 }
 
 void check_goal(const study::Sweep& sweep) {

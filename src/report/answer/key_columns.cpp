@@ -129,8 +129,8 @@ Clause mean_text(std::string_view path, std::span<const study::Observation> valu
                  std::optional<double> limit) {
   const bool is_target =
       path.ends_with("_to_target") || path.ends_with("_to_target_s") || path.starts_with("stop_when/");
-  const auto finite =
-      static_cast<std::size_t>(std::ranges::count_if(values, [](const auto& one) { return std::isfinite(one.value); }));
+  const auto finite = static_cast<std::size_t>(
+      std::ranges::count_if(values, [](const auto& observation) { return std::isfinite(observation.value); }));
   if (values.empty()) return is_target && runs > 0 ? "not reached" : "";
   if (finite == 0) return format_result(path, values.front().value);
   if (finite < runs) return fmt::format("{} in {} of {}", is_target ? "reached" : "known", finite, runs);
@@ -165,12 +165,12 @@ void add_spare_columns(ResultTable& table, std::size_t asked, std::string_view c
 }
 
 std::string harms_of(const RowRuns& best, std::span<const RowRuns> rivals, std::string_view measure) {
-  const study::FiguresOfRuns own = figures_of_row(best);
+  const study::FiguresOfRuns of_best = figures_of_row(best);
   std::vector<study::FiguresOfRuns> others;
   for (const RowRuns& rival : rivals) others.push_back(figures_of_row(rival));
   const bool has_unequal_shards = std::ranges::count(key_paths({&best, 1}), "lost_work_share") > 0;
   std::vector<std::string> harms;
-  for (const auto& [harm, rival] : study::largest_harms(own, others)) {
+  for (const auto& [harm, rival] : study::largest_harms(of_best, others)) {
     const std::string& path = harm.figure;
     if (path == measure) continue;
     const bool counts_shards = path == "lost_share" && has_unequal_shards;
@@ -191,7 +191,7 @@ void add_notes(Findings& findings, std::span<const RowRuns> rows, ResultSubject 
     const bool is_listed = kind.use == NoteUse::listed;
     const bool is_rejected = note.quoted_row->is_rejected && kind.name != "failed_run";  // It might have been the best.
     if ((is_listed && is_rejected) || (kind.name == "default_of_time" && subject != ResultSubject::time)) continue;
-    const auto list = std::ranges::find(shown, kind.name, [](const auto& one) { return one.first.kind; });
+    const auto list = std::ranges::find(shown, kind.name, [](const auto& entry) { return entry.first.kind; });
     if (is_listed && list != shown.end()) {
       list->first.clause += ", " + note.quoted.text;
       continue;
@@ -201,7 +201,7 @@ void add_notes(Findings& findings, std::span<const RowRuns> rows, ResultSubject 
     shown.emplace_back(Finding{note.quoted.topic, rank, note.quoted.text + scope, std::string{kind.name}},
                        is_rejected || kind.use == NoteUse::standing ? Verbosity::verbose : Verbosity::brief);
   }
-  std::ranges::stable_partition(shown, [](const auto& one) { return one.first.rank == FindingRank::line; });
+  std::ranges::stable_partition(shown, [](const auto& entry) { return entry.first.rank == FindingRank::line; });
   for (auto& [finding, verbosity] : shown) findings.add(std::move(finding), verbosity);
 }
 

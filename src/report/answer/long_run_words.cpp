@@ -23,11 +23,12 @@ std::string drift_warning(const NamedLongRun& named, double rounds, std::string_
   if (run.lacks_memory) return fmt::format("no longer run{} was made, for lack of memory: {}", with, run.failure);
   if (!run.failure.empty()) return fmt::format("a longer run{} has failed: {}", with, run.failure);
   std::vector<std::string> figures;
-  for (const study::FigureDrift& one : run.figures) {
-    const bool decides = named.changes_verdict && std::abs(one.factor() - 1) > study::kLeastDifference;
-    const Clause value = in_time_unit(number_cell(one.path, one.long_value), one.path == "round_s" ? round_unit_s : 0);
-    const std::string text = fmt::format("{} is {}", head_of_figure(one.path), value.text);
-    if ((one.misleads || one.breaks_condition || decides) && std::ranges::count(figures, text) == 0)
+  for (const study::FigureDrift& drift : run.figures) {
+    const bool decides = named.changes_verdict && std::abs(drift.factor() - 1) > study::kLeastDifference;
+    const Clause value =
+        in_time_unit(number_cell(drift.path, drift.long_value), drift.path == "round_s" ? round_unit_s : 0);
+    const std::string text = fmt::format("{} is {}", head_of_figure(drift.path), value.text);
+    if ((drift.misleads || drift.breaks_condition || decides) && std::ranges::count(figures, text) == 0)
       figures.push_back(text);
   }
   if (figures.empty()) return {};
@@ -56,17 +57,17 @@ bool add_long_runs(Findings& findings, const std::vector<NamedLongRun>& runs, st
                    double round_unit_s) {
   double rounds = 0;
   const study::LongRun* shortest = nullptr;
-  for (const NamedLongRun& one : runs) {
-    if (one.run == nullptr) continue;
-    rounds = std::max(rounds, rounds_to_advise(*one.run));
-    if (one.run->missed_horizon_s &&
-        (shortest == nullptr || one.run->long_length.time_s < shortest->long_length.time_s))
-      shortest = one.run.get();
+  for (const NamedLongRun& named : runs) {
+    if (named.run == nullptr) continue;
+    rounds = std::max(rounds, rounds_to_advise(*named.run));
+    if (named.run->missed_horizon_s &&
+        (shortest == nullptr || named.run->long_length.time_s < shortest->long_length.time_s))
+      shortest = named.run.get();
   }
   if (shortest != nullptr) findings.add("start", FindingRank::basis, unsettled_outages(*shortest));
   std::string warning;
-  for (const NamedLongRun& one : runs)
-    if (one.run != nullptr && warning.empty()) warning = drift_warning(one, rounds, rounds_option, round_unit_s);
+  for (const NamedLongRun& named : runs)
+    if (named.run != nullptr && warning.empty()) warning = drift_warning(named, rounds, rounds_option, round_unit_s);
   findings.add_warning("warm_up", warning);
   return !warning.empty();
 }

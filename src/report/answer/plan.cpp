@@ -60,9 +60,9 @@ bool warns_of_lost_packets(const PlanAttempt& attempt) {
 class PlanFindings {
  public:
   explicit PlanFindings(const PlanReport& report) : report_(&report), plan_(&report.plan), result_(&report.result) {
-    for (const study::Requirement& one : goal_.requirements) paths_.push_back(one.figure.path);
+    for (const study::Requirement& requirement : goal_.requirements) paths_.push_back(requirement.figure.path);
     if (const auto& advised = result_->advised) {
-      std::erase_if(attempts_, [&](const PlanAttempt& one) { return one.number == advised->number; });
+      std::erase_if(attempts_, [&](const PlanAttempt& attempt) { return attempt.number == advised->number; });
       attempts_.push_back(*advised);
     }
     std::ranges::sort(attempts_, {}, &PlanAttempt::number);
@@ -70,7 +70,7 @@ class PlanFindings {
 
   Findings find() && {
     std::vector<PlanAttempt> shown = attempts_;
-    std::erase_if(shown, [this](const PlanAttempt& one) { return is_too_close(one); });
+    std::erase_if(shown, [this](const PlanAttempt& attempt) { return is_too_close(attempt); });
     findings_.add(table(shown));
     findings_.add("plan", FindingRank::answer, verdict());
     if (result_->meets && result_->outcome != study::PlanOutcome::unfinished) add_check();
@@ -84,21 +84,21 @@ class PlanFindings {
   }
 
  private:
-  [[nodiscard]] bool is_advised(const PlanAttempt& one) const {
-    return result_->advised && one.number == used_->number;
+  [[nodiscard]] bool is_advised(const PlanAttempt& attempt) const {
+    return result_->advised && attempt.number == used_->number;
   }
 
   // Whether it met the conditions in the search, but lies before the value that the judge has accepted.
-  [[nodiscard]] bool is_too_close(const PlanAttempt& one) const {
-    return result_->advised && one.meets &&
-           (plan_->goal == study::PlanGoal::least ? one.number < used_->number : one.number > used_->number);
+  [[nodiscard]] bool is_too_close(const PlanAttempt& attempt) const {
+    return result_->advised && attempt.meets &&
+           (plan_->goal == study::PlanGoal::least ? attempt.number < used_->number : attempt.number > used_->number);
   }
 
   [[nodiscard]] SearchRows rows_of(const std::vector<PlanAttempt>& attempts) const {
     SearchRows rows;
-    for (const PlanAttempt& one : attempts)
-      rows.add(value_of_attempt(one.value), design_of(goal_, one).runs).is_rejected =
-          used_ && one.number != used_->number;
+    for (const PlanAttempt& attempt : attempts)
+      rows.add(value_of_attempt(attempt.value), design_of(goal_, attempt).runs).is_rejected =
+          used_ && attempt.number != used_->number;
     return rows;
   }
 
@@ -147,23 +147,24 @@ class PlanFindings {
     table.add_column(plan_->pointer, rows.rows(), [](const RowRuns& row) { return row.name; });
     for (std::size_t i = 0; i < paths_.size(); ++i)
       if (is_first_on_figure(i))
-        table.add_column(head_of_figure(paths_[i]), attempts, [&](const PlanAttempt& one) { return mean(one, i); });
+        table.add_column(head_of_figure(paths_[i]), attempts,
+                         [&](const PlanAttempt& attempt) { return mean(attempt, i); });
     const std::size_t asked = table.heads.size();
     add_key_columns(table, rows.rows(), paths_, report_->currency);
     add_spare_columns(table, asked, report_->currency);
-    table.add_words("result", attempts, [&](const PlanAttempt& one) -> std::string {
-      if (!one.meets) return one.failure().empty() ? other_miss_of(one) : "failed";
-      if (is_too_close(one)) return "too close";
-      const std::ptrdiff_t misses = runs_that_miss(one);
-      return misses == 0 ? "meets" : fmt::format("meets, but not in {} of {} runs", misses, one.runs.size());
+    table.add_words("result", attempts, [&](const PlanAttempt& attempt) -> std::string {
+      if (!attempt.meets) return attempt.failure().empty() ? other_miss_of(attempt) : "failed";
+      if (is_too_close(attempt)) return "too close";
+      const std::ptrdiff_t misses = runs_that_miss(attempt);
+      return misses == 0 ? "meets" : fmt::format("meets, but not in {} of {} runs", misses, attempt.runs.size());
     });
     return table;
   }
 
   [[nodiscard]] std::string unlucky_values() const {
     std::vector<std::string> names;
-    for (const PlanAttempt& one : attempts_)
-      if (one.may_meet) names.push_back(value_of_attempt(one.value));
+    for (const PlanAttempt& attempt : attempts_)
+      if (attempt.may_meet) names.push_back(value_of_attempt(attempt.value));
     return unlucky_candidates(names, "--seeds");
   }
 
@@ -185,9 +186,9 @@ class PlanFindings {
                  unlucky_values());
     SearchRows meeting;
     meeting.add("", design_of(goal_, *meets).runs);
-    for (const PlanAttempt& one : attempts_)
-      if (one.meets && !is_too_close(one))
-        meeting.add("with " + value_of_attempt(one.value), design_of(goal_, one).runs);
+    for (const PlanAttempt& attempt : attempts_)
+      if (attempt.meets && !is_too_close(attempt))
+        meeting.add("with " + value_of_attempt(attempt.value), design_of(goal_, attempt).runs);
     return say("{} `{}` with `{}`: {}{}, {}{}.", plan_->goal == study::PlanGoal::least ? "Least" : "Largest",
                plan_->pointer, require, value_of_attempt(meets->value),
                fails || result_->advised ? "" : " (the end of the range)", figures_of(*meets),
@@ -198,10 +199,10 @@ class PlanFindings {
   [[nodiscard]] Clause misses_of(const PlanAttempt& attempt) const {
     std::vector<Clause> misses{other_miss_of(attempt)};
     const study::Design design = design_of(goal_, attempt);
-    for (const study::Requirement& one : goal_.requirements)
-      if (const auto value = design.pooled(one.figure.metric); value && !one.holds(*value))
-        misses.push_back(say("{} {}", head_of_figure(one.figure.path),
-                             format_beside_limit(one.figure.path, *value, one.condition.limit)));
+    for (const study::Requirement& requirement : goal_.requirements)
+      if (const auto value = design.pooled(requirement.figure.metric); value && !requirement.holds(*value))
+        misses.push_back(say("{} {}", head_of_figure(requirement.figure.path),
+                             format_beside_limit(requirement.figure.path, *value, requirement.condition.limit)));
     return join_clauses(misses, "; ");
   }
 

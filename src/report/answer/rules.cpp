@@ -53,7 +53,7 @@ std::vector<experiment::Judgement> judgements_of_rules(const std::vector<Attacke
 class RuleRanking {
  public:
   explicit RuleRanking(std::vector<AttackedRun> runs)
-      : own_(runs.front()), by_success_(success_decides(judgements_of_rules(runs))), ranked_(std::move(runs)) {
+      : actual_run_(runs.front()), by_success_(success_decides(judgements_of_rules(runs))), ranked_(std::move(runs)) {
     std::ranges::stable_sort(ranked_, [&](const AttackedRun& a, const AttackedRun& b) {
       if (a.withstands != b.withstands) return a.withstands;
       return (by_success_ ? resists_before : ranks_before)(a.judgement, b.judgement);
@@ -64,7 +64,7 @@ class RuleRanking {
     RuleComparison better;
     for (const AttackedRun& run : ranked_) {
       if (run.baseline->changes.empty() || !is_recommended(run) || is_needless_risk(run)) continue;
-      if (!beats(is_needless_risk(best()) ? best() : run, own_)) continue;
+      if (!beats(is_needless_risk(best()) ? best() : run, actual_run_)) continue;
       if (better.advice.empty()) better.advised = run.baseline;
       better.advice.push_back(advise(run));
     }
@@ -89,25 +89,25 @@ class RuleRanking {
 
   [[nodiscard]] Advice advise(const AttackedRun& run) const {
     constexpr double kNoNumber = std::numeric_limits<double>::quiet_NaN();
-    Advice one;
-    one.base = "config.json";
-    for (const std::string& change : run.baseline->changes) one.set.push_back(config::Override::parse(change));
+    Advice advice;
+    advice.base = "config.json";
+    for (const std::string& change : run.baseline->changes) advice.set.push_back(config::Override::parse(change));
     const auto compare = [&](std::string_view metric, std::optional<double> before, std::optional<double> after) {
-      one.metric = metric;
-      one.before = before.value_or(kNoNumber);
-      one.after = after.value_or(kNoNumber);
+      advice.metric = metric;
+      advice.before = before.value_or(kNoNumber);
+      advice.after = after.value_or(kNoNumber);
     };
-    if (by_success_ && own_.judgement.is_usable()) {
-      compare(kSuccessPath, own_.judgement.attack_success, run.judgement.attack_success);
-    } else if (own_.judgement.value) {
-      compare(path_of(own_.judgement.measure), own_.judgement.value, run.judgement.value);
+    if (by_success_ && actual_run_.judgement.is_usable()) {
+      compare(kSuccessPath, actual_run_.judgement.attack_success, run.judgement.attack_success);
+    } else if (actual_run_.judgement.value) {
+      compare(path_of(actual_run_.judgement.measure), actual_run_.judgement.value, run.judgement.value);
     } else {
-      compare("train_loss", own_.baseline->train_loss, run.baseline->train_loss);
+      compare("train_loss", actual_run_.baseline->train_loss, run.baseline->train_loss);
     }
-    return one;
+    return advice;
   }
 
-  AttackedRun own_;
+  AttackedRun actual_run_;
   bool by_success_;
   std::vector<AttackedRun> ranked_;
 };
@@ -119,9 +119,9 @@ RuleComparison compare_rules(const experiment::Summary& summary) {
   const std::vector<experiment::Baseline>& baselines = summary.attack->baselines;
   const auto unattacked = std::ranges::find(baselines, false, &experiment::Baseline::attacked);
   if (unattacked == baselines.end()) return {};
-  const experiment::Judgement own = experiment::judge(summary), honest = experiment::judge(summary, *unattacked);
+  const experiment::Judgement actual = experiment::judge(summary), honest = experiment::judge(summary, *unattacked);
   const std::vector<AttackedRun> runs = attacked_runs(summary, honest);
-  const bool fails_anyway = !honest.is_usable() && !own.is_usable() && !experiment::lacks_test_rows(honest);
+  const bool fails_anyway = !honest.is_usable() && !actual.is_usable() && !experiment::lacks_test_rows(honest);
   if (fails_anyway || runs.size() < 2 || !summary.test_rows) return {};
   return RuleRanking{runs}.comparison();
 }

@@ -19,24 +19,26 @@ namespace {
 void add_rules_table(const JudgedRun& run, const std::vector<experiment::Baseline>& baselines, Findings& findings) {
   using experiment::Baseline;
   if (baselines.size() < 2) return;
-  const auto at = [&](const Baseline& one, std::string_view key) {
-    return run.at(fmt::format("attack/baselines/{}/{}", &one - baselines.data(), key));
+  const auto at = [&](const Baseline& baseline, std::string_view key) {
+    return run.at(fmt::format("attack/baselines/{}/{}", &baseline - baselines.data(), key));
   };
-  const auto quality = [&](const Baseline& one) { return at(one, column_of(run.judgement.measure)); };
-  const auto success = [&](const Baseline& one) { return at(one, "targeted_success_rate"); };
+  const auto quality = [&](const Baseline& baseline) { return at(baseline, column_of(run.judgement.measure)); };
+  const auto success = [&](const Baseline& baseline) { return at(baseline, "targeted_success_rate"); };
   const std::string success_label = figure_of("attack/targeted_success_rate").label;
   ResultTable table{.topic = "compare", .spare = {"byzantine_share"}};
-  table.add_words("aggregation", baselines, [&](const Baseline& one) {
+  table.add_words("aggregation", baselines, [&](const Baseline& baseline) {
     // The summary names the run's rule and the steps before it, up to a semicolon.
-    const std::string& own = run.summary.aggregation;
-    return &one == baselines.data() ? own.substr(0, own.find(';')) + " (this run)" : one.aggregation;
+    const std::string& aggregation = run.summary.aggregation;
+    return &baseline == baselines.data() ? aggregation.substr(0, aggregation.find(';')) + " (this run)"
+                                         : baseline.aggregation;
   });
-  table.add_words("attacked", baselines, [](const Baseline& one) { return one.attacked ? "yes" : "no"; });
+  table.add_words("attacked", baselines, [](const Baseline& baseline) { return baseline.attacked ? "yes" : "no"; });
   table.add_column(measure_label(run.judgement), baselines, quality);
   table.add_column(success_label, baselines, success);
-  table.add_column("byzantine_share", baselines, [&](const Baseline& one) { return at(one, "byzantine_share"); });
-  table.add_words("outcome", baselines, [&](const Baseline& one) {
-    const experiment::Judgement judgement = experiment::judge(run.summary, one);
+  table.add_column("byzantine_share", baselines,
+                   [&](const Baseline& baseline) { return at(baseline, "byzantine_share"); });
+  table.add_words("outcome", baselines, [&](const Baseline& baseline) {
+    const experiment::Judgement judgement = experiment::judge(run.summary, baseline);
     return judgement.is_usable() ? "" : outcome_words(judgement);
   });
   findings.add(std::move(table));

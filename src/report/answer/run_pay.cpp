@@ -111,12 +111,12 @@ Clause share_of_holder(const JudgedRun& run, const ShareRows& shares, const Shar
   if (row.index == kOtherHolders) return format_percent(share);
   if (const std::string path = fmt::format("pay/groups/{}/{}", row.index, kShareHeads.at(column)); run.number(path))
     return run.at(path);
-  config::Value own = config::Value::make_object();
-  const Clause mean = figure_in_table("miners.csv", stored, own, 0, "");
-  own.set(shares.by_group ? "group" : "miner",
-          shares.by_group ? miners.group_names[row.index] : std::to_string(row.index));
+  config::Value filter = config::Value::make_object();
+  const Clause mean = figure_in_table("miners.csv", stored, filter, 0, "");
+  filter.set(shares.by_group ? "group" : "miner",
+             shares.by_group ? miners.group_names[row.index] : std::to_string(row.index));
   return derived_figure(format_percent(share), share, fmt::format("a * {} / (b * {})", row.miners, all.miners),
-                        {figure_in_table("miners.csv", stored, own, 0, ""), mean});
+                        {figure_in_table("miners.csv", stored, filter, 0, ""), mean});
 }
 
 // A round waits for its slowest miner, which the mean of an unequal group hides.

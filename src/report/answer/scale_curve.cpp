@@ -81,7 +81,7 @@ Clause throughput_text(const ScaleSize& size, const ScaleSizes& sizes) {
   constexpr double kStep = 1000;
   if (!size.mean("work_flop")) return {};
   double most = 0, unit = 1;
-  for (const ScaleSize& one : sizes) most = std::max(most, one.mean("work_flop") ? one.throughput().value : 0);
+  for (const ScaleSize& other : sizes) most = std::max(most, other.mean("work_flop") ? other.throughput().value : 0);
   std::size_t prefix = 0;
   for (; prefix + 1 < kPrefixes.size() && most >= kStep * unit; ++prefix) unit *= kStep;
   study::FigureEstimate rate = size.throughput();
@@ -115,8 +115,8 @@ std::string longest_wait(const ScaleSize& size) {
 ScaleSizes rows_of_curve(const ScaleReport& report, std::size_t threads) {
   ScaleSizes rows;
   for (std::size_t size = 0; size < report.network.cells.size(); ++size)
-    for (std::size_t place = 0; place < threads; ++place)
-      rows.emplace_back(threads > 1 ? report.network_by_threads[place] : report.network, size);
+    for (std::size_t index = 0; index < threads; ++index)
+      rows.emplace_back(threads > 1 ? report.network_by_threads[index] : report.network, size);
   return rows;
 }
 
@@ -262,9 +262,9 @@ class CurveVerdict {
   // all miners of an asynchronous run begin together, and their last updates are unfinished. That can cost each of
   // them a few turns, and a larger network has fewer turns in the same rounds.
   [[nodiscard]] bool may_be_slower_by_start(const ScaleSize& size, const ScaleSize& best, double ratio) const {
-    if (const auto own = known_long_run(size), of_best = known_long_run(best);
-        study::has_tested_warm_up(own) && study::has_tested_warm_up(of_best)) {
-      const double catches_up = own->throughput_factor() / of_best->throughput_factor();
+    if (const auto of_size = known_long_run(size), of_best = known_long_run(best);
+        study::has_tested_warm_up(of_size) && study::has_tested_warm_up(of_best)) {
+      const double catches_up = of_size->throughput_factor() / of_best->throughput_factor();
       return catches_up > 1 && ratio < (1 + study::kNotableDrift) * catches_up;
     }
     const double lost_turns = queues_on_link(size) ? study::kTurnsOnSharedLink / 10 : 3;

@@ -56,7 +56,7 @@ Clause why_undecided(const ScaleReport& report, const study::Decision& decision)
 
 config::Value values_of_design(const DecidedDesign& design, const char* file) {
   config::Value set = config::Value::make_object();
-  for (const config::Override& one : design.set) set.set(config::pointer_of(one.path), one.value);
+  for (const config::Override& change : design.set) set.set(config::pointer_of(change.path), change.value);
   return config::Value::make_object({{"config", file},
                                      {"nodes", design.nodes},
                                      {"set", set},
@@ -72,9 +72,9 @@ config::Value values_of_design(const DecidedDesign& design, const char* file) {
 
 ResultTable table_of_settings(const std::vector<config::Override>& set, Naming naming) {
   ResultTable table{.topic = std::string{kSettingsTopic}};
-  table.add_words("setting", set, [](const config::Override& one) { return config::pointer_of(one.path); });
+  table.add_words("setting", set, [](const config::Override& change) { return config::pointer_of(change.path); });
   table.add_words("value", set, value_for_set);
-  table.add_words("meaning", set, [&](const config::Override& one) { return meaning_of_change(one, naming); });
+  table.add_words("meaning", set, [&](const config::Override& change) { return meaning_of_change(change, naming); });
   return table;
 }
 

@@ -15,8 +15,8 @@
 namespace stakemine::report {
 
 study::MeasureSummary ScaleSize::summary(std::string_view measure) const {
-  const auto place = static_cast<std::size_t>(std::ranges::find(sizes_->measures, measure) - sizes_->measures.begin());
-  return place < sizes_->measures.size() ? sizes_->estimate(index_, place) : study::MeasureSummary{};
+  const auto column = static_cast<std::size_t>(std::ranges::find(sizes_->measures, measure) - sizes_->measures.begin());
+  return column < sizes_->measures.size() ? sizes_->estimate(index_, column) : study::MeasureSummary{};
 }
 
 std::optional<double> ScaleSize::mean(std::string_view measure) const {
@@ -25,11 +25,11 @@ std::optional<double> ScaleSize::mean(std::string_view measure) const {
 }
 
 std::vector<study::Observation> ScaleSize::observations(std::string_view measure) const {
-  const auto place = static_cast<std::size_t>(std::ranges::find(sizes_->measures, measure) - sizes_->measures.begin());
+  const auto column = static_cast<std::size_t>(std::ranges::find(sizes_->measures, measure) - sizes_->measures.begin());
   std::vector<study::Observation> runs;
   for (const study::TrialRecord& record : sizes_->records)
-    if (const study::Trial& trial = sizes_->trials[record.trial]; trial.cell == index_ && record.values[place])
-      runs.push_back({*record.values[place], trial.seed, facts_of_scale_run(*sizes_, record)});
+    if (const study::Trial& trial = sizes_->trials[record.trial]; trial.cell == index_ && record.values[column])
+      runs.push_back({*record.values[column], trial.seed, facts_of_scale_run(*sizes_, record)});
   return runs;
 }
 
@@ -41,8 +41,9 @@ study::FigureEstimate ScaleSize::throughput() const {
   std::vector<study::Observation> runs = observations("work_flop");
   const std::vector<study::Observation> rounds = observations(kRoundColumn);
   for (study::Observation& run : runs)
-    if (const auto own = std::ranges::find(rounds, run.seed, &study::Observation::seed); own != rounds.end())
-      run.value /= own->value;
+    if (const auto same_seed = std::ranges::find(rounds, run.seed, &study::Observation::seed);
+        same_seed != rounds.end())
+      run.value /= same_seed->value;
   return study::estimate_figure(study::estimator_of("useful_flop_rate"), runs);
 }
 

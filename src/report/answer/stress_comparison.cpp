@@ -42,7 +42,7 @@ double speed_figure_of(const config::Value& cell, std::optional<std::size_t> qua
 std::vector<double> repeated_figure_of(const config::Value& cell, std::optional<std::size_t> quantile) {
   std::vector<double> values;
   if (const config::Value* const list = cell.find("repetitions"); list != nullptr && list->is_array())
-    for (const config::Value& one : list->array()) values.push_back(speed_figure_of(one, quantile));
+    for (const config::Value& repetition : list->array()) values.push_back(speed_figure_of(repetition, quantile));
   return values;
 }
 

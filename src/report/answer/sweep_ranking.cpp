@@ -54,9 +54,9 @@ void describe_best(const SweepReport& report, const JudgedSweep& judged, Ranking
     if (!ranking.harms.empty()) continue;
     // An average could hide a harm, so each setting is looked at alone.
     std::vector<SweepOption> rivals;
-    for (const SweepOption& one : ranking.ranked)
-      if (one.place != RankPlace::set_aside)
-        rivals.push_back(ranking.is_averaged ? cell_candidate(judged, setting + one.cell) : one);
+    for (const SweepOption& option : ranking.ranked)
+      if (option.place != RankPlace::set_aside)
+        rivals.push_back(ranking.is_averaged ? cell_candidate(judged, setting + option.cell) : option);
     const std::vector<RowRuns> rows = runs_of(report, rivals);
     ranking.harms = harms_of(rows.front(), rows, path);
     if (ranking.is_averaged && !ranking.harms.empty()) ranking.harms += " in that setting";
@@ -113,30 +113,30 @@ std::string failures_text(const FailedRuns& failures) {
 
 std::vector<RowRuns> runs_of(const SweepReport& report, std::span<const SweepOption> candidates) {
   std::vector<RowRuns> rows;
-  for (const SweepOption& one : candidates) {
-    rows.push_back({"`" + one.name + "`"});
-    for (const std::uint64_t row : one.rows) rows.back().runs.push_back(&report.result.records[row]);
+  for (const SweepOption& option : candidates) {
+    rows.push_back({"`" + option.name + "`"});
+    for (const std::uint64_t row : option.rows) rows.back().runs.push_back(&report.result.records[row]);
   }
   return rows;
 }
 
 std::string doubt_about(std::span<const SweepOption> compared) {
   std::vector<std::string> names;
-  for (const SweepOption& one : compared)
-    if (one.place != RankPlace::set_aside && one.estimate.may_hide_rare_fault) names.push_back(one.name);
+  for (const SweepOption& option : compared)
+    if (option.place != RankPlace::set_aside && option.estimate.may_hide_rare_fault) names.push_back(option.name);
   return rare_fault_doubt(names_or_count(names, "option"));
 }
 
-std::string_view name_of(RankPlace place) {
+std::string_view name_of(RankPlace rank) {
   constexpr std::array<std::string_view, 5> kNames{"best", "tie", "undecided", "", ""};
-  return kNames.at(static_cast<std::size_t>(place));
+  return kNames.at(static_cast<std::size_t>(rank));
 }
 
 std::optional<Ranking> rank_choices(const SweepReport& report, const JudgedSweep& judged) {
   std::optional<study::SweepRanking> order = study::rank_options(judged);
   if (!order) return std::nullopt;
   Ranking ranking{std::move(*order)};
-  for (SweepOption& one : ranking.ranked) one.name = name_on_axes(judged.sweep(), one.cell, ranking.axes);
+  for (SweepOption& option : ranking.ranked) option.name = name_on_axes(judged.sweep(), option.cell, ranking.axes);
   describe_best(report, judged, ranking);
   return ranking;
 }

@@ -45,7 +45,7 @@ class JudgedSweep : public study::SweepTrials {
 [[nodiscard]] std::string failures_text(const FailedRuns& failures);
 
 /// Empty for `worse` and `set_aside`.
-[[nodiscard]] std::string_view name_of(RankPlace place);
+[[nodiscard]] std::string_view name_of(RankPlace rank);
 
 [[nodiscard]] std::vector<RowRuns> runs_of(const SweepReport& report, std::span<const SweepOption> candidates);
 /// The rare_fault_doubt() about those of these candidates that are not set aside.

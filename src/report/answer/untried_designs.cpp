@@ -17,9 +17,9 @@ std::string untried_words(std::vector<study::Untried> all, Naming naming) {
   constexpr std::size_t kMostNamed = 3;
   std::vector<std::string> names;
   std::ranges::reverse(all);
-  for (const study::Untried& one : all) {
+  for (const study::Untried& untried : all) {
     const std::string name =
-        (one.set.empty() ? "" : name_of_change(one.set, naming) + " at ") + plural(one.nodes, "node");
+        (untried.set.empty() ? "" : name_of_change(untried.set, naming) + " at ") + plural(untried.nodes, "node");
     if (std::ranges::count(names, name) == 0) names.push_back(name);
   }
   if (names.size() > kMostNamed) {

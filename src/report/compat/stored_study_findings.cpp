@@ -36,8 +36,8 @@ void keep_chosen_design(const DesignStudy& designs, Findings& findings) {
   using enum FindingRank;
   const study::Design& chosen = designs.chosen_design();
   std::vector<const study::GoalFigure*> asked{&designs.goal.objective};
-  for (const study::Requirement& one : designs.goal.requirements)
-    if (!one.is_implied) asked.push_back(&one.figure);
+  for (const study::Requirement& requirement : designs.goal.requirements)
+    if (!requirement.is_implied) asked.push_back(&requirement.figure);
   std::vector<Clause> figures;
   for (const study::GoalFigure* figure : asked) {
     const Clause mean = stored_mean_of_design(designs, chosen, *figure);
@@ -57,8 +57,9 @@ void keep_chosen_design(const DesignStudy& designs, Findings& findings) {
   for (const study::Design& other : designs.result.designs)
     if (&other != &chosen && other.has_all_seeds && tied.empty() &&
         study::standing_of(designs.goal, other) == study::standing_of(designs.goal, designs.chosen))
-      for (const study::Design* one : {&chosen, &other})
-        tied.push_back(say("`{}` {}", designs.name_of(*one), stored_mean_of_design(designs, *one, *asked.front())));
+      for (const study::Design* design : {&chosen, &other})
+        tied.push_back(
+            say("`{}` {}", designs.name_of(*design), stored_mean_of_design(designs, *design, *asked.front())));
   findings.keep("tie", answer, join_clauses(tied, ", "));
 }
 
@@ -93,7 +94,8 @@ std::vector<ScaleSize> sizes_that_tie(const ScaleReport& report, std::vector<Sca
 // The longest come first.
 Clause stored_waits(const ScaleReport& report, const ScaleSize& size) {
   std::vector<std::string> columns = report.network.measures;
-  std::erase_if(columns, [&](const std::string& one) { return !one.starts_with("wait_") || size.mean(one) <= 0.0; });
+  std::erase_if(columns,
+                [&](const std::string& column) { return !column.starts_with("wait_") || size.mean(column) <= 0.0; });
   std::ranges::stable_sort(columns, std::greater{}, [&](const std::string& column) { return size.mean(column); });
   std::vector<Clause> waits;
   waits.reserve(columns.size());

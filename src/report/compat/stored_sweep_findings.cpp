@@ -48,11 +48,11 @@ class SweepTopics {
   using enum FindingRank;
 
   // The estimate from the runs that have the metric.
-  [[nodiscard]] std::optional<ShownFigure> mean(const SweepOption& one, std::size_t metric) const {
+  [[nodiscard]] std::optional<ShownFigure> mean(const SweepOption& option, std::size_t metric) const {
     const StudyResult& result = report_.result;
     std::vector<study::Observation> values;
     std::vector<std::uint64_t> rows;
-    for (const std::uint64_t row : one.rows) {
+    for (const std::uint64_t row : option.rows) {
       const study::TrialRecord& record = result.records[row];
       if (metric >= record.values.size() || !std::isfinite(record.values[metric].value_or(NAN))) continue;
       const study::Trial& trial = result.trials[record.trial];
@@ -63,23 +63,23 @@ class SweepTopics {
     }
     if (rows.empty()) return std::nullopt;
     config::Value where = config::Value::make_object();
-    if (one.rows == cells_[one.cell].rows && one.name == cells_[one.cell].name)
+    if (option.rows == cells_[option.cell].rows && option.name == cells_[option.cell].name)
       for (std::size_t axis = 0; axis < result.axes.size(); ++axis)
-        where.set(result.axes[axis], result.cells[one.cell][axis]);
+        where.set(result.axes[axis], result.cells[option.cell][axis]);
     const MeanColumn column{figure_path_of(metrics_[metric]), judged_.currency(), "sweep.csv", result.measures[metric]};
-    const Clause cell = column.cell(values, rows.size(), where, rows).of(one.name);
+    const Clause cell = column.cell(values, rows.size(), where, rows).of(option.name);
     return cell.figures.empty() ? std::nullopt : std::optional{cell.figures.front()};
   }
-  [[nodiscard]] Clause named_mean(const SweepOption& one, std::size_t metric = 0) const {
-    const std::optional<ShownFigure> figure = mean(one, metric);
-    return figure ? say("{}: {}", *figure, one.name) : one.name;
+  [[nodiscard]] Clause named_mean(const SweepOption& option, std::size_t metric = 0) const {
+    const std::optional<ShownFigure> figure = mean(option, metric);
+    return figure ? say("{}: {}", *figure, option.name) : option.name;
   }
 
   void keep_choice(const Ranking& ranking) {
     findings_.keep("measure", answer, ranking.unfit);
     std::vector<Clause> tied;
-    for (const SweepOption& one : ranking.ranked)
-      if (one.place < RankPlace::worse) tied.push_back(named_mean(one));
+    for (const SweepOption& option : ranking.ranked)
+      if (option.place < RankPlace::worse) tied.push_back(named_mean(option));
     if (tied.size() > 1) findings_.keep("tie", basis, join_clauses(tied, "; "));
     for (const std::uint64_t row : ranking.best().rows)
       keep_forgery(report_.result.records[row].key_figures, findings_);
@@ -93,23 +93,23 @@ class SweepTopics {
   void keep_price(const Ranking& ranking, std::size_t metric) {
     const ResultFigure figure = figure_of(figure_path_of(metrics_[metric]));
     const double least_gap = std::isfinite(range_of(figure.unit).high) ? 0.01 : 0.05;
-    const std::optional<ShownFigure> own = mean(ranking.best(), metric);
-    if (!own || figure.better == Better::neither) return;
-    const auto lead = [&](const SweepOption& one) {
-      const double gap = mean(one, metric).value_or(*own).value - own->value;
-      if (one.place == RankPlace::set_aside) return 0.0;
+    const std::optional<ShownFigure> of_best = mean(ranking.best(), metric);
+    if (!of_best || figure.better == Better::neither) return;
+    const auto lead = [&](const SweepOption& option) {
+      const double gap = mean(option, metric).value_or(*of_best).value - of_best->value;
+      if (option.place == RankPlace::set_aside) return 0.0;
       return figure.better == Better::higher ? gap : -gap;
     };
     const SweepOption& rival = *std::ranges::max_element(ranking.ranked, {}, lead);
-    if (lead(rival) > least_gap * std::abs(own->value))
+    if (lead(rival) > least_gap * std::abs(of_best->value))
       findings_.keep("price", answer, say("{}; {}", named_mean(rival, metric), named_mean(ranking.best(), metric)));
   }
 
   // Names the first two neighbours, by their means, that do not differ clearly.
   void keep_tie_of_cells() {
     std::vector<SweepOption> measured = cells_;
-    std::erase_if(measured, [](const SweepOption& one) { return one.estimate.by_seed.empty(); });
-    std::ranges::stable_sort(measured, std::greater{}, [](const SweepOption& one) { return one.estimate.value; });
+    std::erase_if(measured, [](const SweepOption& option) { return option.estimate.by_seed.empty(); });
+    std::ranges::stable_sort(measured, std::greater{}, [](const SweepOption& option) { return option.estimate.value; });
     for (std::size_t next = 1; next < measured.size(); ++next)
       if (!study::is_clearly_more(measured[next - 1].estimate, measured[next].estimate)) {
         findings_.keep("tie", basis, say("{}; {}", named_mean(measured[next - 1]), named_mean(measured[next])));
@@ -118,16 +118,16 @@ class SweepTopics {
   }
 
   void keep_failures() {
-    const auto failed = [](const SweepOption& one) { return one.failures.failed; };
-    const auto count = std::ranges::count_if(cells_, [&](const SweepOption& one) { return failed(one) > 0; });
+    const auto failed = [](const SweepOption& option) { return option.failures.failed; };
+    const auto count = std::ranges::count_if(cells_, [&](const SweepOption& option) { return failed(option) > 0; });
     const SweepOption& worst = *std::ranges::max_element(cells_, {}, failed);
     const Clause example = count > 0 ? say("{} {}", worst.name, failures_text(worst.failures)) : "";
     findings_.keep("failures", answer, example);
     findings_.keep("cells with failed runs", card,
                    join_clauses({fmt::format("{} of {}", count, cells_.size()), example}, ": "));
-    for (const SweepOption& one : cells_)
-      if (one.failures.lossy > 0) {
-        findings_.keep("loss", basis, say("{} {}", one.name, failures_text(one.failures)));
+    for (const SweepOption& option : cells_)
+      if (option.failures.lossy > 0) {
+        findings_.keep("loss", basis, say("{} {}", option.name, failures_text(option.failures)));
         return;
       }
   }
@@ -136,13 +136,13 @@ class SweepTopics {
     const Better better = judged_.figure().better;
     const SweepOption *best = nullptr, *worst = nullptr;
     double most = 0, least = 0;
-    for (const SweepOption& one : cells_) {
-      const std::optional<ShownFigure> figure = mean(one, 0);
+    for (const SweepOption& option : cells_) {
+      const std::optional<ShownFigure> figure = mean(option, 0);
       if (!figure) continue;
       const double merit = better == Better::lower ? -figure->value : figure->value;
-      if ((one.failures.failed == 0 || better == Better::neither) && (best == nullptr || merit > most))
-        std::tie(best, most) = std::pair{&one, merit};
-      if (worst == nullptr || merit < least) std::tie(worst, least) = std::pair{&one, merit};
+      if ((option.failures.failed == 0 || better == Better::neither) && (best == nullptr || merit > most))
+        std::tie(best, most) = std::pair{&option, merit};
+      if (worst == nullptr || merit < least) std::tie(worst, least) = std::pair{&option, merit};
     }
     const study::MetricConfig& metric = metrics_.front();
     const bool is_in_list = judged_.figure().path.find('*') != std::string::npos;

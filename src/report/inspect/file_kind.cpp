@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The kinds of files that `inspect` knows, and its guess among them.
+/// Lists the kinds of files that `inspect` knows, and guesses the kind of a file.
 #include "stakemine/core/error.hpp"
 
 #include "config/graph/graph_file.hpp"
@@ -41,14 +41,14 @@ constexpr std::array kKindsOfFiles{
 
 std::string names_of_kinds(FileKind last) {
   std::string names;
-  for (const KindOfFile& one : kKindsOfFiles) {
-    names += fmt::format("{}{}", names.empty() ? "" : "|", one.name);
-    if (one.kind == last) break;
+  for (const KindOfFile& entry : kKindsOfFiles) {
+    names += fmt::format("{}{}", names.empty() ? "" : "|", entry.name);
+    if (entry.kind == last) break;
   }
   return names;
 }
 
-// A separator at the end of each line makes an empty column.
+// Counts the columns without the empty ones at the end, which come from a separator at the end of each line.
 std::size_t width_of(const config::TableReader& table) {
   std::size_t width = table.header().size();
   while (width > 1 && table.is_empty_column(width - 1)) --width;
@@ -65,7 +65,8 @@ bool has_uploads(const config::TableReader& table, const network::TraceColumns& 
   return std::ranges::none_of(table.sample(), has_date);
 }
 
-// Whether the table has only a name, a start and an end. Beside machines, their dates may have columns of their own.
+// Returns whether the table has only a name, a start and an end. Beside machines, their dates may have columns of their
+// own.
 bool has_only_periods(const config::TableReader& table, const network::TraceColumns& columns) {
   if (columns.period != network::TraceColumns::Period::outage) return false;
   std::set<std::size_t> used{columns.miner, columns.time, columns.up_at};
@@ -75,7 +76,8 @@ bool has_only_periods(const config::TableReader& table, const network::TraceColu
   return used.size() == table.header().size();
 }
 
-// Logs of jobs also have a "start" and an "end", and lists of nodes an "up" and a "down".
+// Returns whether the rows are periods of outages. The names of the columns may not suffice, because logs of jobs also
+// have a "start" and an "end", and lists of nodes an "up" and a "down".
 bool looks_like_periods(const config::TableReader& table, const network::TraceColumns& columns) {
   using enum config::ColumnRole;
   const std::vector<std::string>& header = table.header();
@@ -89,7 +91,7 @@ bool looks_like_periods(const config::TableReader& table, const network::TraceCo
          has_only_periods(table, columns);
 }
 
-// A label may also be "up" or "down".
+// A column with "up" and "down" does not suffice for a trace, because a label may have these values too.
 bool looks_like_trace(const config::TableReader& table) {
   const std::optional<network::TraceColumns> columns = network::find_trace_columns(table);
   if (!columns) return false;
@@ -116,7 +118,7 @@ bool looks_like_trace(const config::TableReader& table) {
          (columns->time < *columns->event && *columns->event < columns->miner);
 }
 
-// Such a column, as the frames of a film have it, is nothing to learn from.
+// Returns whether the column numbers the rows, as for the frames of a film. Such a column is nothing to learn from.
 bool numbers_rows(const config::TableReader& table, std::size_t column) {
   std::optional<double> last;
   for (const auto& row : table.sample()) {
@@ -127,7 +129,8 @@ bool numbers_rows(const config::TableReader& table, std::size_t column) {
   return true;
 }
 
-// A column with a different text in each row, such as the names of tests, is nothing to learn from either.
+// Returns whether the column has a different text in each row, such as the names of tests. Such a column is nothing to
+// learn from either.
 bool names_rows(const config::TableReader& table, std::size_t column) {
   std::set<std::string_view> names;
   return std::ranges::all_of(table.sample(), [&](const auto& row) {
@@ -135,7 +138,8 @@ bool names_rows(const config::TableReader& table, std::size_t column) {
   });
 }
 
-// Data to learn from often has a "duration" or a "time" too, but hardly a column about jobs.
+// Returns whether the table is a log of tasks. Data to learn from often has a "duration" or a "time" too, but hardly a
+// column about jobs.
 bool looks_like_tasks(const config::TableReader& table) {
   using enum config::ColumnRole;
   const std::vector<std::string>& header = table.header();
@@ -164,7 +168,7 @@ bool has_weights(const config::TableReader& table) {
   return has_numbers("validator") && has_numbers("miner") && has_numbers("weight");
 }
 
-// In a list of validators, --column chooses the stakes.
+// Returns whether the table seems to be a list of validators, in which --column chooses the stakes.
 bool names_stakes(const config::TableReader& table, const std::string& column) {
   using enum config::ColumnRole;
   if (column.empty() || config::column_for({&column, 1}, task_time) || config::column_for(table.header(), task))
@@ -178,7 +182,8 @@ bool names_stakes(const config::TableReader& table, const std::string& column) {
          std::ranges::any_of(table.header(), speaks_of_chain);
 }
 
-// Data to learn from may have a "duration" too, but hardly its start and its end as well.
+// A log of tasks is likely only if it has durations, starts and ends. Data to learn from may have a "duration" too, but
+// hardly its start and its end as well.
 KindFit fit_of_tasks(const config::TableReader& table) {
   using enum config::ColumnRole;
   const std::vector<std::string>& header = table.header();
@@ -190,8 +195,9 @@ KindFit fit_of_tasks(const config::TableReader& table) {
   return has_durations || has_period ? KindFit::possible : KindFit::none;
 }
 
-// Some places measured their way to others: names in the first column, and only numbers beside them. The header has
-// names too, and either shares some with that column, or its corner or the file's name says what was measured.
+// Recognises measurements from some places to others. The first column has names, and the others have only numbers. The
+// header has names too, and either shares some with that column, or its corner or the file's name says what was
+// measured.
 bool looks_like_part_of_matrix(const config::TableReader& table) {
   constexpr std::size_t kFewestColumns = 4;
   const std::vector<std::string>& header = table.header();
@@ -282,7 +288,8 @@ std::vector<FittingKind> fitting_kinds(const InspectOptions& options) {
   const bool may_be_data = has_label || (sure == FileKind::nodes && nodes_may_be_data(table));
   add(FileKind::data, may_be_data && !has_pairs ? KindFit::possible : KindFit::none);
   constexpr std::array kOrder{KindFit::likely, KindFit::sure, KindFit::possible};
-  std::ranges::stable_sort(kinds, {}, [&](const FittingKind& one) { return std::ranges::find(kOrder, one.fit); });
+  std::ranges::stable_sort(kinds, {},
+                           [&](const FittingKind& fitting) { return std::ranges::find(kOrder, fitting.fit); });
   return kinds;
 }
 

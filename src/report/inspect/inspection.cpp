@@ -50,7 +50,7 @@ bool has_classes(const ColumnProfile& column) {
   return column.values.size() >= 2 && column.values.size() <= CsvProposal::kMostClasses;
 }
 
-// With three digits, the years 2016 and 2024 would look the same.
+// Writes large numbers in full, because the years 2016 and 2024 would look the same with three digits.
 std::string end_of_range(double number) {
   const double size = std::abs(number);
   return size >= 999.5 && size < 1e15 ? fmt::format("{:.0f}", number) : format_significant(number);
@@ -181,7 +181,7 @@ void write_data_files(JsonMembers& members, const learning::FieldFormat& format,
   }
 }
 
-// The section "data" of the config, on one line.
+// Returns the section "data" of the config, on one line.
 std::string data_section(const CsvProposal& proposal, const InspectOptions& options) {
   const CsvProfile& profile = proposal.profile;
   std::vector<std::string> ignore, text_columns, date_columns;
@@ -319,7 +319,7 @@ Inspection propose_as(FileKind kind, const InspectOptions& options) {
   return inspect_table_to_learn(options);
 }
 
-// A run finds these itself, and only as long as they are true.
+// Returns the warnings from reading the config. A run finds these itself, and only as long as they are true.
 InputWarnings::List warnings_of_reading(const std::string& config) {
   const InputWarnings found;
   try {
@@ -330,7 +330,7 @@ InputWarnings::List warnings_of_reading(const std::string& config) {
   return found.list();
 }
 
-// The warnings are the last section of a proposed config.
+// Appends a line to the warnings, which are the last section of a proposed config.
 void add_to_warnings(std::string& text, const std::string& file, const std::string& what) {
   const std::string opening = ",\n  \"warnings\": [", closing = "\n  ]";
   const std::string line =
@@ -377,7 +377,7 @@ std::vector<std::string> lines_of_other_kinds(const std::vector<FittingKind>& ki
   return lines;
 }
 
-// An error may come from a wrong guess.
+// An error may come from a wrong guess, so its message names the guess and the other kinds that may fit.
 Inspection inspect_as_guessed(const std::vector<FittingKind>& kinds, const InspectOptions& options) try {
   return inspect_as(kinds.front().kind, options);
 } catch (const UserError& error) {

@@ -30,7 +30,8 @@ bool says_no_processors(const std::string& cell, ColumnRole role) {
   return config::is_gap(cell) || std::ranges::count(config::listed_keys("none null no"), config::name_key(cell)) > 0;
 }
 
-// "2x Xeon" counts sockets and no cores, and "2x16" may be two GPUs with 16 GB.
+// Returns nothing if the count may be of something else: "2x Xeon" counts sockets and no cores, and "2x16" may be two
+// GPUs with 16 GB.
 std::optional<double> processors_in_cell(const std::string& cell, ColumnRole role) {
   using enum config::ProcessorCount::Form;
   const std::optional<config::ProcessorCount> read = config::read_processor_count(cell);
@@ -53,7 +54,7 @@ std::string first_unread_cell(const config::TableReader& table, std::size_t colu
   return {};
 }
 
-// Such as "Up to 10 Gbps" and "2x25GbE".
+// Recognises cells such as "Up to 10 Gbps" and "2x25GbE".
 bool mentions_bandwidth(std::string_view cell) {
   constexpr std::string_view kDigits = "0123456789";
   while (cell.find_first_of(kDigits) != std::string_view::npos) {
@@ -119,7 +120,7 @@ class LeftOutColumns {
     return found;
   }
 
-  // Such as "gpu_model" and "clock_ghz".
+  // Warns of other columns about processors, such as "gpu_model" and "clock_ghz", if their cells vary.
   void check_other_hardware() {
     for (std::size_t column = 0; column < table_.header().size(); ++column) {
       const std::string& name = table_.header()[column];
@@ -162,7 +163,7 @@ SampledProcessors::SampledProcessors(const config::TableReader& table, std::size
   }
 }
 
-// `squeue` has a NODELIST too, but lists jobs.
+// A table with a column of jobs is not from `sinfo`. It may be from `squeue`, which has a NODELIST too.
 std::optional<std::size_t> names_of_sinfo(const config::TableReader& table) {
   const std::vector<std::string>& header = table.header();
   if (config::column_for(header, ColumnRole::task)) return std::nullopt;
@@ -219,7 +220,7 @@ MachineCounts::MachineCounts(const WholeTable& table, std::size_t column) {
   }
 }
 
-// A nested key such as "disks.count" counts something else.
+// A nested key such as "disks.count" is left out, because it counts something other than machines.
 std::vector<config::ColumnMatch> columns_of_counts(const config::TableReader& table) {
   std::vector<config::ColumnMatch> matches = config::columns_for(table.header(), ColumnRole::node_count);
   std::erase_if(matches, [&](const config::ColumnMatch& match) {

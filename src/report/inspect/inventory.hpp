@@ -15,7 +15,7 @@
 
 namespace stakemine::report {
 
-/// A table whose head is open, and whose rows can be read again.
+/// Holds a table whose head is open, and whose rows can be read again.
 struct WholeTable {
   const config::TableReader& head;
   config::TextRequest request;  ///< as for the head, so that it leads to the same sheet and the same header
@@ -23,7 +23,7 @@ struct WholeTable {
   [[nodiscard]] config::TableReader open() const { return config::TableReader{head.path(), {.text = request}}; }
 };
 
-/// The sample of a column of cores or of GPUs.
+/// Summarises the sample of a column of cores or of GPUs.
 struct SampledProcessors {
   /// \param role `cores` or `gpus`.
   SampledProcessors(const config::TableReader& table, std::size_t column, config::ColumnRole role);
@@ -33,35 +33,35 @@ struct SampledProcessors {
   std::optional<std::string> first_unread;  ///< of all other cells
 };
 
-/// The column with the names of the machines, if the table is the output of Slurm's `sinfo`.
+/// Returns the column with the names of the machines, if the table is the output of Slurm's `sinfo`.
 [[nodiscard]] std::optional<std::size_t> names_of_sinfo(const config::TableReader& table);
-/// Whether a column such as "hostname" names single machines, unlike "name" or "node_type".
+/// Returns whether a column such as "hostname" names single machines, unlike "name" or "node_type".
 [[nodiscard]] bool names_machines(const config::TableReader& table, std::size_t column);
-/// A scheduler lists a machine once for each partition or queue.
+/// Finds the column of partitions or queues. A scheduler lists a machine once for each of them.
 [[nodiscard]] std::optional<std::size_t> column_of_partitions(const config::TableReader& table);
-/// Whether the sampled rows with the same name differ in nothing but their partition.
+/// Returns whether the sampled rows with the same name differ in nothing but their partition.
 [[nodiscard]] bool repeats_only_partitions(const config::TableReader& table, std::size_t names);
 
-/// Whether some name has several rows, and all rows of a name agree in the columns.
+/// Returns whether some name has several rows, and all rows of a name agree in the columns.
 [[nodiscard]] bool repeats_machines(const WholeTable& table, std::size_t names, const std::set<std::size_t>& columns);
 
-/// A whole column that may say for how many machines each row stands.
+/// Summarises a whole column that may say for how many machines each row stands.
 struct MachineCounts {
   MachineCounts(const WholeTable& table, std::size_t column);
 
   std::optional<std::string> first_other_than_one, first_unread;  ///< cells
 };
 
-/// The columns that may have such counts, the most likely one first.
+/// Returns the columns that may have such counts, the most likely one first.
 [[nodiscard]] std::vector<config::ColumnMatch> columns_of_counts(const config::TableReader& table);
 
-/// The columns from which a proposal takes the speeds.
+/// Says from which columns a proposal takes the speeds.
 enum class SpeedsFrom : std::uint8_t { nothing, cores, gpus, speeds };
 
 /// Warns of each column that is not used, although it may decide the number or the speed of the machines, and shows its
 /// first cell that could not be read.
 void warn_of_left_out_columns(const WholeTable& table, const std::set<std::size_t>& used, SpeedsFrom speeds);
-/// False for names such as "disk" and "traffic", whose cells have the units of a bandwidth too.
+/// Returns false for names such as "disk" and "traffic", whose cells have the units of a bandwidth too.
 [[nodiscard]] bool may_be_about_link(const std::string& name);
 /// Warns of each column that is not used, although its cells mention bandwidths, as "Up to 10 Gbps" does.
 /// \returns all columns with such cells.

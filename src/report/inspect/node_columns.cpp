@@ -70,8 +70,10 @@ bool NodeColumns::has_texts(std::size_t column) const {
 bool NodeColumns::may_be_data() const {
   if (is_inventory()) return false;
   const std::vector<std::string>& header = table_.header();
-  const std::optional<std::size_t> place = config::column_for(header, ColumnRole::place);
-  const auto is_unused = [&](std::size_t column) { return !is_taken(column) && column != name && column != place; };
+  const std::optional<std::size_t> place_column = config::column_for(header, ColumnRole::place);
+  const auto is_unused = [&](std::size_t column) {
+    return !is_taken(column) && column != name && column != place_column;
+  };
   std::size_t unused = 0;
   for (std::size_t column = 0; column < header.size(); ++column) unused += is_unused(column) ? 1U : 0U;
   return (is_unused(header.size() - 1) && ends_with_outcome()) || (unused >= 2 && !has_sure_stake_);
@@ -92,7 +94,8 @@ bool NodeColumns::lacks_header() const {
   return table_.header().front() == "column_1";
 }
 
-// A table of bets also has stakes, and its last column says which were won.
+// Returns whether the last column has just two values. A table of bets also has stakes, and its last column says which
+// bets were won.
 bool NodeColumns::ends_with_outcome() const {
   std::set<std::string_view> texts;
   for (const auto& row : table_.sample()) texts.insert(row.back());
@@ -117,7 +120,7 @@ bool NodeColumns::has_addresses_in(std::size_t column) const {
 
 bool NodeColumns::is_taken(std::size_t column) const {
   return column == stake || column == counts ||
-         std::ranges::any_of(quantities, [&](const auto& one) { return one.second == column; });
+         std::ranges::any_of(quantities, [&](const auto& quantity) { return quantity.second == column; });
 }
 
 void NodeColumns::find_quantity(ColumnRole role) {
@@ -160,11 +163,11 @@ void NodeColumns::judge_bare_speed() {
   const auto speed = quantities.find(ColumnRole::speed);
   if (speed == quantities.end() || sure_.contains(ColumnRole::speed) || has_bandwidth()) return;
   const std::size_t column = speed->second;
-  const auto is_of_computing = [](const std::string& one) {
-    return config::has_listed_word(one, "compute flops flop performance cpu cpus gpu gpus cores");
+  const auto is_of_computing = [](const std::string& heading) {
+    return config::has_listed_word(heading, "compute flops flop performance cpu cpus gpu gpus cores");
   };
-  const auto is_of_servers = [](const std::string& one) {
-    return config::has_listed_word(one, "ping ip port url isp vpn proxy mirror traffic jitter");
+  const auto is_of_servers = [](const std::string& heading) {
+    return config::has_listed_word(heading, "ping ip port url isp vpn proxy mirror traffic jitter");
   };
   if (is_of_computing(table_.header()[column]) || largest_in(column) > kFastestLink_bps) return;
   bare_speed = column;

@@ -33,24 +33,26 @@ class NodeColumns {
   /// \param table must outlive this. \param stakes the name of their column, if the user has stated it.
   explicit NodeColumns(const config::TableReader& table, const std::string& stakes = {});
 
-  /// Tables to learn from also have columns such as "tokens", "speed" and "latency", but hardly one about stake.
+  /// Returns whether the table is probably a list of nodes. Tables to learn from also have columns such as "tokens",
+  /// "speed" and "latency", but hardly one about stake.
   [[nodiscard]] bool is_likely() const;
 
-  /// Whether each row is a machine, with the number of its processors.
+  /// Returns whether each row is a machine, with the number of its processors.
   [[nodiscard]] bool is_inventory() const;
 
   [[nodiscard]] KindFit fit() const;
 
-  /// Whether the column has no role yet, and holds neither numbers nor times.
+  /// Returns whether the column has no role yet, and holds neither numbers nor times.
   [[nodiscard]] bool has_texts(std::size_t column) const;
 
-  /// Whether the other columns could be a label and features. Lists of stakes and inventories often have more columns.
+  /// Returns whether the other columns could be a label and features. Lists of stakes and inventories often have more
+  /// columns.
   [[nodiscard]] bool may_be_data() const;
 
-  /// The column with the number of GPUs, or of cores.
+  /// Returns the column with the number of GPUs, or of cores.
   [[nodiscard]] std::optional<std::size_t> count_of(config::ColumnRole role) const;
 
-  /// The largest sampled number; -1 if the column has no numbers.
+  /// Returns the largest sampled number, or -1 if the column has no numbers.
   [[nodiscard]] double largest_in(std::size_t column) const;
 
   std::optional<std::size_t> name, stake;

@@ -76,7 +76,8 @@ class MinerProposal {
     }
   }
 
-  // Rows that differ are measurements or delegations, and equal rows of a kind of machine are several machines.
+  // Returns whether several rows stand for the same machine. They do not if they differ, as measurements and
+  // delegations do, or if they name only a kind of machine.
   [[nodiscard]] bool lists_machines_repeatedly(const NodeColumns& columns) const {
     if (!columns.name) return false;
     if (!column_of_partitions(table_) && (counts_ || !names_machines(table_, *columns.name))) return false;
@@ -134,7 +135,7 @@ class MinerProposal {
     repeated.warn(table_.path());
   }
 
-  // A config cannot multiply two columns.
+  // This only warns, because a config cannot multiply the speed of one processor by a column of counts.
   void warn_of_speed_of_one_processor(const NodeColumns& columns) const {
     const auto speed = columns.quantities.find(ColumnRole::speed);
     if (speed == columns.quantities.end() || columns.processors) return;
@@ -227,7 +228,8 @@ class MinerProposal {
     made_.has_bandwidth = made_.has_bandwidth || dimension == config::Dimension::bandwidth;
   }
 
-  // Chains count in units of 10^-6, 10^-9, 10^-18 or 10^-24 token, and a total must stay below 2^62.
+  // Guesses a divisor for large stakes. Chains count in units of 10^-6, 10^-9, 10^-18 or 10^-24 token, and a total must
+  // stay below 2^62.
   void add_stake(std::size_t column, double largest) {
     config::CsvColumn::Options options = options_of(column);
     for (const auto& [above, divisor] : {std::pair{1e9, 1e6}, {1e15, 1e9}, {1e18, 1e18}, {1e28, 1e24}})
@@ -286,9 +288,10 @@ Inspection propose_nodes(const InspectOptions& options) {
                    "download, so it needs one for the stakes");
   }
   config::Value section = section_of_file(options.file, options.format);
-  const auto place = config::column_for(table.header(), ColumnRole::place);
-  const config::Value::Array regions = place ? regions_in_column(options, *place) : config::Value::Array{};
-  if (!regions.empty()) section.set("place", table.header()[*place]);
+  const auto place_column = config::column_for(table.header(), ColumnRole::place);
+  const config::Value::Array regions =
+      place_column ? regions_in_column(options, *place_column) : config::Value::Array{};
+  if (!regions.empty()) section.set("place", table.header()[*place_column]);
   const ListedMiners miners = MinerProposal{whole, std::move(section)}.propose(columns);
   std::string text = fmt::format("{}: a list of nodes\n{}", printable(options.file), miners.description);
   std::string network = R"("star")";

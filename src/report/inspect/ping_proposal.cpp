@@ -25,7 +25,7 @@
 namespace stakemine::report {
 namespace {
 
-// The unit of the first value from this column on that is not 0; empty if it has none.
+// Returns the unit of the first value from this column on that is not 0, or an empty text if it has none.
 std::string unit_of_first_value(const config::TableReader& table, std::size_t first) {
   for (const auto& row : table.sample())
     for (std::size_t column = first; column < row.size(); ++column)
@@ -54,7 +54,8 @@ Distances distances_of(const std::vector<std::string>& names, const std::vector<
   return std::ranges::all_of(names, is_machine) ? Distances::within_cluster : distances_of_pings(sample);
 }
 
-// The ends by their names. "from" and "to" may also be the ends of a period.
+// Finds the ends by the names of their columns. Columns with times do not count, because "from" and "to" may also be
+// the ends of a period.
 std::optional<config::EndColumns> named_ends(const config::TableReader& table) {
   const std::optional<config::EndColumns> ends = config::end_columns(table.header());
   return ends && !holds_times(table, ends->from) && !holds_times(table, ends->to) ? ends : std::nullopt;
@@ -64,7 +65,7 @@ bool has_values(const config::TableReader& table, std::size_t column) {
   return !config::QuantityCells{table, column, config::Dimension::duration}.sample().empty();
 }
 
-// The first two columns that may have the names of places.
+// Returns the first two columns that may have the names of places.
 std::vector<std::size_t> columns_of_texts(const config::TableReader& table) {
   std::vector<std::size_t> texts;
   for (std::size_t column = 0; column < table.header().size() && texts.size() < 2; ++column)
@@ -81,7 +82,7 @@ bool are_named_like_ends(const config::TableReader& table, config::EndColumns en
   return is_named_like_end(table.header()[ends.from]) && is_named_like_end(table.header()[ends.to]);
 }
 
-// These columns, if they have places in common or are both named like ends.
+// Returns the first two columns of texts, if they have places in common or are both named like ends.
 std::optional<config::EndColumns> likely_ends(const config::TableReader& table) {
   const std::vector<std::size_t> texts = columns_of_texts(table);
   if (texts.size() < 2) return std::nullopt;
@@ -107,7 +108,7 @@ config::EndColumns ends_of_pairs(const config::TableReader& table) {
   return {0, 1};
 }
 
-// The columns of a list of pairs.
+// Finds the columns of a list of pairs.
 struct PairColumns {
   PairColumns(const config::TableReader& table, config::EndColumns of_places) : ends(of_places) {
     using enum config::ColumnRole;
@@ -133,7 +134,8 @@ struct PairColumns {
   bool is_round_trip = false;
 };
 
-// Whether a name or a unit says that a network was measured. Any table may have a "time", a "speed" or a "median".
+// Returns whether a name or a unit says that a network was measured. Any table may have a "time", a "speed" or a
+// "median".
 bool measures_network(const config::TableReader& table, const PairColumns& columns) {
   const auto has_unit = [&](std::size_t column, config::Dimension dimension) {
     return !config::QuantityCells{table, column, dimension}.sample_lacks_unit();
@@ -159,7 +161,7 @@ bool look_like_places(const config::TableReader& table, config::EndColumns ends)
   return texts.size() > 2 || loops == 0;
 }
 
-// The latencies or the bandwidths of a file.
+// Holds the latencies or the bandwidths of a file.
 class MeasuredValues {
  public:
   // \param file lacks its unit if nothing states one. \param sample some of its numbers.
@@ -246,7 +248,7 @@ MeasuredValues values_of_matrix(const config::TableReader& table, const config::
   return {file, dimension, sample};
 }
 
-// The latencies come first.
+// Returns the measured values of a list of pairs, with the latencies before the bandwidths.
 std::vector<MeasuredValues> values_of_pairs(const config::TableReader& table, const config::TableFormat& format,
                                             const InspectOptions& options, std::string& remarks) {
   PairColumns columns{table, ends_of_pairs(table)};
@@ -310,7 +312,7 @@ Inspection propose_pinged_hosts(const config::TableReader& table, const InspectO
                               options.file));
 }
 
-// The coordinator's region, and the regions with which it has a value.
+// Chooses the coordinator's region, and the regions with which it has a value.
 struct ChosenRegions {
   ChosenRegions(const network::PairTable& values, const std::string& path) {
     constexpr std::size_t kMostRegions = 4096;
@@ -320,11 +322,12 @@ struct ChosenRegions {
       return key == "average" || key == "mean" || key == "total";
     });
     const std::string best = config::name_key(values.best_measured_name());
-    const auto place = static_cast<std::size_t>(std::ranges::find(all, best, config::name_key) - all.begin());
-    if (place == all.size()) throw UserError(fmt::format("{}: has no value between two places; expected one", path));
-    hub = all[place];
-    const std::vector<bool> partners = values.partners_of(all, place);
-    for (std::size_t i = 0; i < all.size(); ++i) (partners[i] || i == place ? kept : omitted).push_back(all[i]);
+    const auto hub_index = static_cast<std::size_t>(std::ranges::find(all, best, config::name_key) - all.begin());
+    if (hub_index == all.size())
+      throw UserError(fmt::format("{}: has no value between two places; expected one", path));
+    hub = all[hub_index];
+    const std::vector<bool> partners = values.partners_of(all, hub_index);
+    for (std::size_t i = 0; i < all.size(); ++i) (partners[i] || i == hub_index ? kept : omitted).push_back(all[i]);
     if (kept.size() > kMostRegions)
       throw UserError(
           fmt::format("{}: has more than {} places, the limit; keep those that you need", path, kMostRegions));

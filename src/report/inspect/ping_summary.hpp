@@ -9,10 +9,10 @@
 
 namespace stakemine::report {
 
-/// A column such as "avg_ms" or "Avg", if the other columns show that it has the round trips of pings.
+/// Finds a column such as "avg_ms" or "Avg", if the other columns show that it has the round trips of pings.
 [[nodiscard]] std::optional<std::size_t> column_of_average_pings(const config::TableReader& table);
 
-/// Whether at least half of the columns have names such as "sent", "loss" and "max_ms", which are no places.
+/// Returns whether at least half of the columns have names such as "sent", "loss" and "max_ms", which are no places.
 [[nodiscard]] bool has_statistics_as_columns(const config::TableReader& table);
 
 }  // namespace stakemine::report

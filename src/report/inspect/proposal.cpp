@@ -57,7 +57,7 @@ bool is_date_or_clock(const std::string& text) {
          (std::ranges::count(text, ':') == 2 && config::seconds_of_parts(text, 1));
 }
 
-// The years from 2001 to 2039, in seconds or in milliseconds.
+// Recognises Unix times of the years from 2001 to 2039, in seconds or in milliseconds.
 bool is_unix_time(const std::string& text) {
   const double number = config::measured_number(text).value_or(0);
   return (number >= 1e9 && number < 2.2e9) || (number >= 1e12 && number < 2.2e12);

@@ -35,7 +35,7 @@ class TaskColumns {
         ended_(began_ ? instants_for(ColumnRole::task_end) : Column{}) {
     for (const config::ColumnMatch& match : config::columns_for(table.header(), ColumnRole::task_time))
       if (has_durations(match.column)) candidates_.push_back(match);
-    // Nextflow's "time" is a limit.
+    // Nextflow's "time" is a limit and not a duration, so the usual names do not apply to its traces.
     if (log_ != nullptr && log_->writer == config::LogWriter::nextflow) candidates_.clear();
     Column found = options.column.empty() ? find_time() : table.column_index(options.column);
     if (!found) found = guess_time();
@@ -47,7 +47,7 @@ class TaskColumns {
       if (!order && first_instant(column)) order = column;
   }
 
-  // Nothing if it must be guessed.
+  // Returns the unit of the times, or nothing if it must be guessed.
   [[nodiscard]] std::optional<std::string> stated_unit() const {
     if (auto known = config::unit_in_log(table_, time)) return known;
     if (!cells(time).unit().empty()) return cells(time).unit();
@@ -95,7 +95,7 @@ class TaskColumns {
     return columns;
   }
 
-  // Whether the dates of start and end show that the bare numbers of a column are no seconds.
+  // Returns whether the dates of start and end show that the bare numbers of a column are no seconds.
   [[nodiscard]] bool dates_contradict(std::size_t column) const {
     constexpr double kMostRatio = 30;
     if (!ended_ || !began_ || !cells(column).sample_lacks_unit()) return false;
@@ -119,7 +119,7 @@ class TaskColumns {
            (config::name_key(name).starts_with("time") || name.find('.') != std::string::npos);
   }
 
-  // Nextflow's "duration" counts from the submission.
+  // Nextflow's "duration" counts from the submission, so the start and the end are preferred to it.
   [[nodiscard]] Column find_time() const {
     if (const auto known = columns_of_log(&config::LogFormat::durations); !known.empty())
       return ended_ && table_.header()[known.front()] == "duration" ? ended_ : known.front();
@@ -136,12 +136,12 @@ class TaskColumns {
     return std::nullopt;
   }
 
-  // A column is named like durations, but is empty or has other cells.
+  // Returns whether a column is named like durations, but is empty or has other cells.
   [[nodiscard]] bool has_bad_durations() const {
     return candidates_.empty() && config::usual_column_for(table_.header(), ColumnRole::task_time).has_value();
   }
 
-  // The columns of quantities that no name marks as something else. Those with units come before bare numbers.
+  // Returns the columns of quantities that no name marks as something else. Those with units come before bare numbers.
   [[nodiscard]] std::vector<std::size_t> unnamed_times() const {
     constexpr std::string_view kCounters = "number num no nr index idx count attempt attempts try tries retry retries";
     const std::vector<std::string>& names = table_.header();
@@ -157,17 +157,18 @@ class TaskColumns {
     for (const ColumnRole role : {ColumnRole::name, ColumnRole::task})
       for (const config::ColumnMatch& match : config::columns_for(names, role))
         if (match.is_usual || columns.size() > 1) std::erase(columns, match.column);
-    if (columns.size() > 1) std::erase_if(columns, [&](std::size_t one) { return cells(one).sample_lacks_unit(); });
+    if (columns.size() > 1)
+      std::erase_if(columns, [&](std::size_t column) { return cells(column).sample_lacks_unit(); });
     return columns.size() == 1 ? columns : std::vector<std::size_t>{};
   }
 
-  // No name is clear, so it takes the most likely column, and warns.
+  // Takes the most likely column if no name is clear, and warns of the guess.
   [[nodiscard]] Column guess_time() const {
     std::vector<std::size_t> likely = config::times_of_headless_sacct(table_);
     for (const config::ColumnMatch& match : candidates_) likely.push_back(match.column);
     if (likely.empty()) likely = unnamed_times();
     if (likely.empty()) return std::nullopt;
-    const auto name_of = [&](std::size_t place) { return config::shown_text(table_.header()[likely[place]]); };
+    const auto name_of = [&](std::size_t rank) { return config::shown_text(table_.header()[likely[rank]]); };
     warn_of_input(table_.path(),
                   fmt::format(R"(it is a guess that the column "{}" has the durations of the tasks; --column names )"
                               "another{}",

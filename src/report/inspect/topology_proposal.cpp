@@ -19,7 +19,7 @@
 namespace stakemine::report {
 namespace {
 
-// The places of the largest connected part, in the order of the file.
+// Returns the places of the largest connected part, in the order of the file.
 std::vector<std::string> largest_part_of(const network::Topology& topology) {
   std::map<std::string_view, std::size_t> index;
   for (const network::TopologyNode& node : topology.nodes) index.emplace(node.name, index.size());
@@ -31,9 +31,11 @@ std::vector<std::string> largest_part_of(const network::Topology& topology) {
     return node;
   };
   for (const network::GraphLinkConfig& link : topology.links) parent[root(link.from)] = root(link.to);
-  std::vector<std::uint64_t> places(index.size());
-  for (const network::TopologyNode& node : topology.nodes) places[root(node.name)] += node.is_waypoint ? 0 : 1;
-  const auto size = [&](const network::TopologyNode& node) { return node.is_waypoint ? 0 : places[root(node.name)]; };
+  std::vector<std::uint64_t> place_counts(index.size());
+  for (const network::TopologyNode& node : topology.nodes) place_counts[root(node.name)] += node.is_waypoint ? 0 : 1;
+  const auto size = [&](const network::TopologyNode& node) {
+    return node.is_waypoint ? 0 : place_counts[root(node.name)];
+  };
   const network::TopologyNode& first = *std::ranges::max_element(topology.nodes, {}, size);
   std::vector<std::string> names;
   for (const network::TopologyNode& node : topology.nodes)
@@ -41,7 +43,7 @@ std::vector<std::string> largest_part_of(const network::Topology& topology) {
   return names;
 }
 
-// Nobody lays a cable between all pairs of many nodes.
+// Returns whether there are many nodes, and each pair has a link. Nobody lays so many cables, so such links are paths.
 bool joins_all_pairs(const network::Topology& topology) {
   constexpr std::size_t kManyNodes = 5;
   std::set<std::pair<std::string_view, std::string_view>> pairs;
@@ -62,7 +64,7 @@ config::Value::Array direct_routes(const network::Topology& topology, const std:
   return routes;
 }
 
-// The nodes of the file as a table of miners; nothing if no column of it has their names.
+// Returns the nodes of the file as a table of miners, or nothing if no column of it has their names.
 std::optional<ListedMiners> hosts_of(const InspectOptions& options, const network::Topology& topology,
                                      const std::vector<std::string>& places) {
   config::TableFormat format = options.format;

@@ -18,13 +18,14 @@
 namespace stakemine::report {
 namespace {
 
-// The first and the last time of a trace whose times are shifted, without a single time that is far from all others.
+// Returns the first and the last time of a trace whose times are shifted, without a single time that is far from all
+// others.
 std::pair<double, double> usual_period(const network::Trace& trace) {
   constexpr std::size_t kFewestTimes = 5;
   constexpr double kFar = 10;
   std::vector<double> times;
-  for (const network::TracedOutage& one : trace.outages)
-    for (const VirtualTime time : {one.outage.from, one.outage.until})
+  for (const network::TracedOutage& traced : trace.outages)
+    for (const VirtualTime time : {traced.outage.from, traced.outage.until})
       if (time != kNever) times.push_back(trace.first_s + seconds(time));
   if (times.size() < kFewestTimes) return {trace.first_s, trace.last_s};
   std::ranges::sort(times);
@@ -38,8 +39,8 @@ bool seems_to_count_days(const network::Trace& trace, double last) {
   constexpr std::size_t kManyOutages = 20;
   constexpr double kMostDays = 2000;
   std::vector<double> lengths;
-  for (const network::TracedOutage& one : trace.outages)
-    if (one.outage.until != kNever) lengths.push_back(seconds(one.outage.until - one.outage.from));
+  for (const network::TracedOutage& traced : trace.outages)
+    if (traced.outage.until != kNever) lengths.push_back(seconds(traced.outage.until - traced.outage.from));
   return lengths.size() >= kManyOutages && last < kMostDays && config::median_of(lengths) < 1;
 }
 
@@ -54,7 +55,7 @@ TraceLabels labels_of_trace(const network::TraceColumns& columns) {
   return {"outage", "down_from", columns.period == outage ? "up_at" : "duration"};
 }
 
-// The time with one digit that divides the trace into some hundred rounds.
+// Returns the time with one digit that divides the trace into some hundred rounds.
 double step_for(double length_s) {
   constexpr double kRoundsOfTrace = 500;
   const double least_s = std::max(1.0, length_s / kRoundsOfTrace),
@@ -62,7 +63,7 @@ double step_for(double length_s) {
   return std::ceil(least_s / power) * power;
 }
 
-// Such as the serial numbers of a spreadsheet's days.
+// Warns of a column of dates that is not read, such as one with the serial numbers of a spreadsheet's days.
 void warn_of_unread_dates(const config::TableReader& table, std::size_t times) {
   if (table.sample().empty() || config::split_time_of(table, times)) return;
   const std::vector<std::string>& first = table.sample().front();
@@ -95,7 +96,7 @@ Inspection propose_trace(const InspectOptions& options) {
     const auto [first, last] = usual_period(trace);
     const std::string_view unit = seems_to_count_days(trace, last) ? "d" : guessed_unit_of_times(first, last);
     file.unit = unit;
-    // Only one unit puts times since 1970 into these decades.
+    // Times since 1970 need no warning, because only one unit puts them into these decades.
     if (first < kLeastDate_s)
       warn_of_guessed_unit(options.file,
                            fmt::format(R"(column "{}")", config::shown_text(table.header()[columns.time])),

@@ -38,10 +38,10 @@ void refuse_unknown_family(const std::string& name, const std::vector<std::strin
 
 std::string config_list_text(const std::vector<config::ShippedConfig>& configs) {
   std::size_t width = 0;
-  for (const config::ShippedConfig& one : configs) width = std::max(width, one.name.size());
+  for (const config::ShippedConfig& shipped : configs) width = std::max(width, shipped.name.size());
   std::string text;
-  for (const config::ShippedConfig& one : configs)
-    text += fmt::format("{:<{}}  {}\n", one.name, width, one.description);
+  for (const config::ShippedConfig& shipped : configs)
+    text += fmt::format("{:<{}}  {}\n", shipped.name, width, shipped.description);
   return text;
 }
 
@@ -68,7 +68,7 @@ std::filesystem::path shipped_file(std::string_view name, const std::string& fol
   const std::vector<config::ShippedConfig> configs = shipped_configs(folder);
   std::vector<std::string_view> names;
   names.reserve(configs.size());
-  for (const config::ShippedConfig& one : configs) names.emplace_back(one.name);
+  for (const config::ShippedConfig& shipped : configs) names.emplace_back(shipped.name);
   if (std::ranges::find(names, name) != names.end())
     return std::filesystem::path{folder} / fmt::format("{}.json", name);
   throw UserError(fmt::format(R"(new: no config "{}" comes with the program{}; "stakemine list configs" shows all)",

@@ -33,7 +33,7 @@ DesignTexts design_texts(const StudyDirectory& directory, const study::ScaleStud
                          const study::LimitSearch& search) {
   std::set<std::uint64_t> sizes;
   if (search.decision != nullptr) sizes.insert(study.sizes().begin(), study.sizes().end());
-  for (const study::SizedRemedy& one : study::ranked_remedies(search)) sizes.insert(one.nodes);
+  for (const study::SizedRemedy& remedy : study::ranked_remedies(search)) sizes.insert(remedy.nodes);
   std::optional<study::DecidedDesign> trade_off;
   if (search.decision != nullptr && search.decision->trade_off) trade_off = search.decision->trade_off->design;
   if (trade_off) sizes.insert(trade_off->nodes);
@@ -43,8 +43,8 @@ DesignTexts design_texts(const StudyDirectory& directory, const study::ScaleStud
                        [&study, nodes] { return experiment::resolved_text(study::base_of_size(study, nodes)); });
   const auto add = [&](const char* name, const std::optional<study::DecidedDesign>& design) {
     if (!design) return;
-    texts.emplace_back(name, [&study, &directory, own = *design] {
-      return movable_config_text(study::config_of_design(study, own), directory.path());
+    texts.emplace_back(name, [&study, &directory, copy = *design] {
+      return movable_config_text(study::config_of_design(study, copy), directory.path());
     });
   };
   add(kDecisionName, search.decided);
@@ -105,8 +105,8 @@ bool is_design_file(std::string_view name) {
 std::vector<NamedHash> write_design_files(const StudyDirectory& directory, const study::ScaleStudy& study,
                                           const study::LimitSearch& search) {
   std::vector<NamedHash> files;
-  for (const auto& one : design_texts(directory, study, search))
-    files.push_back(directory.write(one.first, [&](std::ostream& out) { out << one.second(); }));
+  for (const auto& file : design_texts(directory, study, search))
+    files.push_back(directory.write(file.first, [&](std::ostream& out) { out << file.second(); }));
   // A study that is resumed with further sizes may come to another answer.
   for (const std::string& name : present_designs(directory))
     if (std::ranges::count(files, name, &NamedHash::name) == 0) directory.remove(name);
@@ -121,8 +121,8 @@ std::vector<std::string> set_aside_changed_designs(const StudyDirectory& directo
     const bool is_unchanged = is_as_listed(directory, name);
     if (is_unchanged && !is_decided_config(name)) continue;
     // A killed study may have written the file and not yet its manifest.
-    const auto own = std::ranges::find(texts, name, &DesignTexts::value_type::first);
-    if (own != texts.end() && own->second() == report::text_of(directory.path() / name)) continue;
+    const auto expected = std::ranges::find(texts, name, &DesignTexts::value_type::first);
+    if (expected != texts.end() && expected->second() == report::text_of(directory.path() / name)) continue;
     const std::string_view reason =
         is_unchanged ? why_answer_is_replaced(study, search) : "is not as the study wrote it; your version";
     lines.push_back(set_aside(directory, name, reason));

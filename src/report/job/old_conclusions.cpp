@@ -36,10 +36,10 @@ study::Remedy stored_remedy(const config::Value& advice, const std::string& file
     for (const config::Entry& entry : set->object())
       remedy.set.push_back({config::pointer_tokens(entry.key), entry.value});
   const auto read_pair = [&]<class Pair>(const char* first, const char* second, std::optional<Pair>& pair) {
-    std::optional<double> one, other;
-    read(first, one);
-    read(second, other);
-    if (one && other) pair = Pair{*one, *other};
+    std::optional<double> before, after;
+    read(first, before);
+    read(second, after);
+    if (before && after) pair = Pair{*before, *after};
   };
   read_pair("round_s_before", "round_s_after", remedy.round_s);
   read_pair("cost_before", "cost_after", remedy.cost);
@@ -50,8 +50,8 @@ study::Remedy stored_remedy(const config::Value& advice, const std::string& file
   }
   std::string kind;
   read("kind", kind);
-  for (const auto one : {study::AdviceKind::level, study::AdviceKind::design, study::AdviceKind::purchase})
-    if (study::name_of(one) == kind) remedy.kind = one;
+  for (const auto candidate : {study::AdviceKind::level, study::AdviceKind::design, study::AdviceKind::purchase})
+    if (study::name_of(candidate) == kind) remedy.kind = candidate;
   return remedy;
 }
 
@@ -102,10 +102,10 @@ void restore_limit_search(const std::filesystem::path& folder, ScaleReport& repo
     size.only_faster_miners_help = false;
     size.remedies.clear();
     size.advised_round_s = size.advised_speed_up = std::nullopt;
-    for (const config::Value& one : advice) {
+    for (const config::Value& entry : advice) {
       std::uint64_t nodes = 0;
-      MembersReader{one, file}("nodes", nodes);
-      if (nodes == size.nodes) size.remedies.push_back(stored_remedy(one, file));
+      MembersReader{entry, file}("nodes", nodes);
+      if (nodes == size.nodes) size.remedies.push_back(stored_remedy(entry, file));
     }
   }
 }

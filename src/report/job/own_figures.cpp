@@ -155,8 +155,8 @@ study::SweepConfig with_own_figures(study::SweepConfig sweep, std::span<const st
 }
 
 study::ScaleOptions with_figures_of_metrics(study::ScaleOptions scale, const experiment::ExperimentConfig& config) {
-  const std::vector<study::OwnFigure> own = figures_of_study(std::exchange(scale.figures, {}), scale.metrics);
-  check_names_of_figures(own);
+  const std::vector<study::OwnFigure> own_figures = figures_of_study(std::exchange(scale.figures, {}), scale.metrics);
+  check_names_of_figures(own_figures);
   const auto add = [&](const study::OwnFigure& figure) {
     if (std::ranges::count(scale.metrics, figure.name()) > 0) return;
     scale.metrics.push_back(figure.name());
@@ -164,10 +164,10 @@ study::ScaleOptions with_figures_of_metrics(study::ScaleOptions scale, const exp
                                study::OwnFigure::OfResultAndConfig{std::bind_front(value_of_own_figure, figure)});
   };
   for (const std::string& name : std::exchange(scale.metrics, {})) {
-    const auto found = std::ranges::find(own, name, &study::OwnFigure::name);
-    add(found != own.end() ? *found : figure_of_metric(name, config));
+    const auto found = std::ranges::find(own_figures, name, &study::OwnFigure::name);
+    add(found != own_figures.end() ? *found : figure_of_metric(name, config));
   }
-  std::ranges::for_each(own, add);
+  std::ranges::for_each(own_figures, add);
   return scale;
 }
 

@@ -106,10 +106,10 @@ config::Condition read_requirement(const std::string& text, const std::string& p
     throw UserError(fmt::format(R"({}: "{}" is not legal; expected <= or >=, and a number, such as )"
                                 R"("{} <= 20")",
                                 place, text, figure));
-  if (const std::string_view own = own_figure_in(figure); !condition && !own.empty())
+  if (const std::string_view own_figure = own_figure_in(figure); !condition && !own_figure.empty())
     throw UserError(fmt::format(R"({}: "{}" is not legal; expected <= or >=, and a number as your figure returns it, )"
                                 R"(without a unit, such as "{} <= 0.5")",
-                                place, text, own));
+                                place, text, own_figure));
   if (figure.empty() || !condition)
     throw UserError(fmt::format(R"({}: "{}" is not legal; expected a number of summary.json, <= or >=, and a limit in )"
                                 R"(a unit of that number, such as "virtual_time_s <= 20 s")",

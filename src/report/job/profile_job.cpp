@@ -68,12 +68,12 @@ std::string table_of_costs(const tasks::WorkCosts& costs) {
 }  // namespace
 
 Profile profile(const experiment::ExperimentConfig& config, const ProfileOptions& options) {
-  const tasks::OwnWorkTask::Options* const own = tasks::own_work_of(config.task);
-  if (own == nullptr)
+  const tasks::OwnWorkTask::Options* const own_work = tasks::own_work_of(config.task);
+  if (own_work == nullptr)
     throw UserError(fmt::format(
         "{}: /task: `profile` measures a custom workload; run it with the program that contains it", config.file));
   if (!options.out.empty()) check_file_of_costs(options.out);
-  tasks::OwnWorkTask::Options task = *own;
+  tasks::OwnWorkTask::Options task = *own_work;
   task.costs.reset();
   const tasks::WorkProfile measured =
       tasks::measure_work(tasks::start_work(task, config.seed, config.file), config.rounds,

@@ -9,8 +9,8 @@
 
 namespace stakemine::report {
 
-/// Collective. \param own hashes of this rank's input. \throws UserError if a rank has another input, program,
+/// Collective. \param hashes those of this rank's input. \throws UserError if a rank has another input, program,
 /// processor or C library.
-void check_same_ranks(Ranks& ranks, std::vector<NamedHash> own);
+void check_same_ranks(Ranks& ranks, std::vector<NamedHash> hashes);
 
 }  // namespace stakemine::report

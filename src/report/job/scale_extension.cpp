@@ -28,7 +28,7 @@ struct StoredScale {
 
 bool has_all_hashes(const study::StoredTrials& trials, std::span<const NamedHash> hashes) {
   return std::ranges::all_of(hashes,
-                             [&](const NamedHash& one) { return std::ranges::count(trials.identity, one) > 0; });
+                             [&](const NamedHash& hash) { return std::ranges::count(trials.identity, hash) > 0; });
 }
 
 // Absent if the folder has no study whose runs are also runs with these options. Opening its journal then says why.

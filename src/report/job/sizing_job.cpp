@@ -119,10 +119,10 @@ SizingJobResult SizingJob::run(const std::stop_token& stop) try {
   trials.asks_only_times = are_only_times(definition.metrics);
   trials.keeps_rounds = !how_.figures.empty();
   trials.inputs = &inputs_;
-  const auto measure = [this](const experiment::RunResult& one, const experiment::ExperimentConfig& config) {
-    std::vector<std::optional<double>> values = metrics_.measure(one);
-    measure_own_figures(sweep_.sweep_config().metrics, how_.figures, one, config, values);
-    metrics_.append_work(one, values);
+  const auto measure = [this](const experiment::RunResult& run, const experiment::ExperimentConfig& config) {
+    std::vector<std::optional<double>> values = metrics_.measure(run);
+    measure_own_figures(sweep_.sweep_config().metrics, how_.figures, run, config, values);
+    metrics_.append_work(run, values);
     return values;
   };
   study::DesignRuns runs{sweep_, journal, measure, trials};

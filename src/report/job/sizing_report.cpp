@@ -102,16 +102,16 @@ Value conditions_as_json(const DesignStudy& designs, const study::Criteria& chos
 }
 
 Value check_as_json(const DesignStudy& designs) {
-  const study::DesignCheck& own = *designs.result.check_of(designs.result.chosen);
-  const study::Design& fresh = own.design;
+  const study::DesignCheck& of_chosen = *designs.result.check_of(designs.result.chosen);
+  const study::Design& fresh = of_chosen.design;
   Value::Array seeds;
   for (const study::RunView& run : fresh.runs) seeds.emplace_back(run.seed);
   Value check = Value::make_object({{"seeds", seeds},
                                     {"meets", study::standing_of(designs.goal, fresh).meets()},
                                     {"figures", figures_as_json(designs.goal, fresh)}});
-  check.set("confirmed", own.ruling == study::Ruling::confirmed);
-  if (!own.slower.runs.empty()) check.set("slower", figures_as_json(designs.goal, own.slower));
-  if (&own == designs.result.checks.data()) return check;
+  check.set("confirmed", of_chosen.ruling == study::Ruling::confirmed);
+  if (!of_chosen.slower.runs.empty()) check.set("slower", figures_as_json(designs.goal, of_chosen.slower));
+  if (&of_chosen == designs.result.checks.data()) return check;
   check.set("safer", design_as_json(designs, designs.chosen_design()));
   check.set("rejected", design_as_json(designs, designs.result.designs[designs.result.checks.front().index]));
   return check;

@@ -39,7 +39,7 @@ bool holds_document(const fs::path& file, const config::Value& document) {
 
 // The file that commands name, and at which the paths of data begin. If the study has moved together with its project,
 // the base is below one of the folders above it.
-fs::path present_place_of_base(const fs::path& definition, const config::Value& base) {
+fs::path present_path_of_base(const fs::path& definition, const config::Value& base) {
   fs::path named = base_named_in(definition);
   if (holds_document(named, base)) return named;
   const fs::path folder = full_path(definition).parent_path();
@@ -52,7 +52,7 @@ fs::path present_place_of_base(const fs::path& definition, const config::Value& 
 
 study::Sweep sweep_with_stored_base(const fs::path& definition, const fs::path& copy) {
   const config::Value base = config::parse_json_file(copy);
-  return {study::read_sweep_config(definition, {{{"base"}, present_place_of_base(definition, base).string()}}), base};
+  return {study::read_sweep_config(definition, {{{"base"}, present_path_of_base(definition, base).string()}}), base};
 }
 
 experiment::ExperimentConfig config_with_seed_of(const config::Value& base, std::vector<config::Override> changes) {

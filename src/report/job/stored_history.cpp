@@ -28,10 +28,10 @@ void read_history_csv(const std::filesystem::path& file, Round last, protocol::H
                     shards = column("shards"), sent = column("sent_s"), began = column("began_s"),
                     done = column("done_s"), arrived = column("arrived_s"), ended = column("ended_s"),
                     outcome = column("outcome");
-  const auto time = [&](std::size_t place) {
-    if (reader.row()[place].empty() && place != sent && place != ended) return kNever;
-    const double time_s = reader.number(place);
-    if (time_s < 0 || time_s >= seconds(kNever)) throw reader.error(place, "expected a time of the run");
+  const auto time = [&](std::size_t index) {
+    if (reader.row()[index].empty() && index != sent && index != ended) return kNever;
+    const double time_s = reader.number(index);
+    if (time_s < 0 || time_s >= seconds(kNever)) throw reader.error(index, "expected a time of the run");
     return VirtualTime{duration_from_seconds(time_s)};
   };
   while (reader.next() && count_in_cell<Round>(reader, round) <= last) {

@@ -104,10 +104,11 @@ class FolderPage {
   }
 
   [[nodiscard]] bool is_study_of_python_objects() const {
-    const auto names_one = [this](const char* file) {
+    const auto names_python_object = [this](const char* file) {
       return has(file) && report::text_of(folder_ / file).find(config::kPythonMark) != std::string::npos;
     };
-    return has("report.html") && has_journal(folder_) && (names_one("config.json") || names_one("sweep.json"));
+    return has("report.html") && has_journal(folder_) &&
+           (names_python_object("config.json") || names_python_object("sweep.json"));
   }
 
   [[nodiscard]] std::vector<study::TrialRecord> records_of(const study::Study& study,

@@ -193,12 +193,12 @@ void check_stress_options(const StressJobOptions& options) {
       throw UserError(fmt::format("threads: {} is not legal; expected 0 to {}", count, kMostStressThreads));
 }
 
-RunPlace place_stress(const ConfigInput& input, const std::filesystem::path& out, Overwrite overwrite) {
+RunPlace prepare_stress_folder(const ConfigInput& input, const std::filesystem::path& out, Overwrite overwrite) {
   if (!out.empty()) {
-    RunPlace place{.target = out, .directory = std::make_unique<RunDirectory>(out, overwrite), .checkpoints = {}};
+    RunPlace destination{.target = out, .directory = std::make_unique<RunDirectory>(out, overwrite), .checkpoints = {}};
     if (overwrite == Overwrite::replace && input.kind() != ConfigKind::stress)
-      check_replacement(place.directory->target(), FolderKind::run, input.read_network().files);
-    return place;
+      check_replacement(destination.directory->target(), FolderKind::run, input.read_network().files);
+    return destination;
   }
   return place_numbered_run((input.file.empty() ? "network" : std::filesystem::path{input.file}.stem().string()) +
                             "-stress");
@@ -272,7 +272,7 @@ struct StressJob::State {
   StressJobOptions options{};
   std::unique_ptr<StressSubject> subject{};
   std::vector<StressLimit> limits{};
-  std::optional<RunPlace> place{};
+  std::optional<RunPlace> destination{};
   StressJobResult result{};
   std::vector<std::vector<stress::StressCell>> finished{};  // [cells that have begun, repetitions]
   std::size_t current_cell = 0;
@@ -324,10 +324,11 @@ struct StressJob::State {
         break;
       }
       current_cell = index % cells;
-      std::vector<stress::StressCell>& own = index < cells ? finished.emplace_back() : finished[current_cell];
-      if (!own.empty() && !own.back().clean()) continue;
-      own.push_back(run_test(options.nodes[index % cells / options.threads.size()],
-                             options.threads[index % options.threads.size()], options_of_test(index / cells, stop)));
+      std::vector<stress::StressCell>& repetitions = index < cells ? finished.emplace_back() : finished[current_cell];
+      if (!repetitions.empty() && !repetitions.back().clean()) continue;
+      repetitions.push_back(run_test(options.nodes[index % cells / options.threads.size()],
+                                     options.threads[index % options.threads.size()],
+                                     options_of_test(index / cells, stop)));
     }
   }
 
@@ -346,17 +347,17 @@ struct StressJob::State {
     result.manifest.seed = result.report.seed;
     result.manifest.threads = result.report.cells.back().threads;
     result.manifest.finished = current_time_utc();
-    if (place) {
+    if (destination) {
       if (const stress::StressCell* const cell = first_recorded_cell(result.report)) {
-        const std::filesystem::path& folder = place->target;
+        const std::filesystem::path& folder = destination->target;
         result.report.replay_command =
             shell_command({options.command_line.empty() ? "stakemine" : options.command_line.front(), "stress",
                            (folder / "config.json").string(), "--nodes", std::to_string(cell->nodes), "--replay",
                            (folder / "recording.csv").string()});
       }
-      write_stress_files(*place->directory, result);
-      result.target = place->target;
-      result.directory = publish(*place, options.notify);
+      write_stress_files(*destination->directory, result);
+      result.target = destination->target;
+      result.directory = publish(*destination, options.notify);
     }
   }
 
@@ -397,7 +398,7 @@ StressJob::StressJob(const ConfigInput& input, StressJobOptions options) : state
   // This finds an impossible size before the first test runs.
   for (const std::uint64_t count : options.nodes)
     state.subject->resize(count, static_cast<std::uint32_t>(options.threads.front()));
-  if (options.out) state.place = place_stress(input, resolve_own_link(*options.out), options.overwrite);
+  if (options.out) state.destination = prepare_stress_folder(input, resolve_own_link(*options.out), options.overwrite);
   state.options = std::move(options);
 }
 

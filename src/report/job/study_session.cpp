@@ -47,12 +47,13 @@ void name_changed_files(const StudyJobOptions& options, const std::filesystem::p
   return;
 }
 
-StudyDirectory checked_study_folder(const StudyJobOptions& options, const StudyPlace& place) {
-  StudyDirectory directory = lock_study_folder(options, place.name);
-  if (options.out && options.start == StudyStart::replace) check_replacement(directory.path(), place.kind, place.files);
+StudyDirectory checked_study_folder(const StudyJobOptions& options, const StudyDestination& destination) {
+  StudyDirectory directory = lock_study_folder(options, destination.name);
+  if (options.out && options.start == StudyStart::replace)
+    check_replacement(directory.path(), destination.kind, destination.files);
   if (options.out && options.start == StudyStart::resume) {
-    check_same_kind(directory.path(), place.kind);
-    name_changed_files(options, directory.path(), place.kind);
+    check_same_kind(directory.path(), destination.kind);
+    name_changed_files(options, directory.path(), destination.kind);
   }
   return directory;
 }
@@ -63,20 +64,21 @@ std::vector<NamedHash> agreed_identity(std::vector<NamedHash> identity, const co
   return identity;
 }
 
-study::Journal open_journal(StudyDirectory& directory, const StudyPlace& place, std::vector<NamedHash> identity) {
-  if (place.prepare) place.prepare(directory, identity);
+study::Journal open_journal(StudyDirectory& directory, const StudyDestination& destination,
+                            std::vector<NamedHash> identity) {
+  if (destination.prepare) destination.prepare(directory, identity);
   return directory.open(std::move(identity));
 }
 
 }  // namespace
 
-StudySession::StudySession(const StudyJobOptions& options, const StudyPlace& place, std::vector<NamedHash> identity,
-                           const config::InputFiles& inputs)
+StudySession::StudySession(const StudyJobOptions& options, const StudyDestination& destination,
+                           std::vector<NamedHash> identity, const config::InputFiles& inputs)
     : options_(&options),
       manifest_(begin_manifest(options.command_line)),
       identity_(agreed_identity(std::move(identity), inputs)),
-      directory_(checked_study_folder(options, place)),
-      journal_(open_journal(directory_, place, identity_)) {
+      directory_(checked_study_folder(options, destination)),
+      journal_(open_journal(directory_, destination, identity_)) {
   if (study::ranks_of_study().count() > 1) study::copy_journal_from_first_rank(journal_);
   manifest_.python_code = options.python_code;
   if (const auto& check = config::interpreter().check_code; check && options.out)

@@ -20,7 +20,7 @@
 namespace stakemine::report {
 
 /// Describes a study to the code that chooses and checks its folder.
-struct StudyPlace {
+struct StudyDestination {
   FolderKind kind;
   std::string name;                      ///< of a new folder below `runs`, without its number
   std::vector<config::NamedFile> files;  ///< what its configs name; StudyStart::replace must not remove them
@@ -34,7 +34,7 @@ class StudySession {
   /// Locks the folder, and creates or continues the journal. \param options must outlive the session. \param identity
   /// hashes of the study; those of `inputs` and of the build are added. \throws UserError if the folder cannot be used,
   /// or if its journal belongs to another study.
-  StudySession(const StudyJobOptions& options, const StudyPlace& place, std::vector<NamedHash> identity,
+  StudySession(const StudyJobOptions& options, const StudyDestination& destination, std::vector<NamedHash> identity,
                const config::InputFiles& inputs);
 
   [[nodiscard]] const StudyDirectory& directory() const { return directory_; }

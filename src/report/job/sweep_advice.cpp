@@ -54,9 +54,9 @@ std::optional<RunPair> telling_pair(const JudgedSweep& judged, const Ranking& ra
   const study::Sweep& sweep = judged.sweep();
   const std::vector<std::uint64_t>& cells = ranking.settings;
   std::vector<std::uint64_t> rejected;
-  for (const SweepOption& one : ranking.ranked)
-    if (one.place >= RankPlace::worse || is_guess_against(ranking, one)) rejected.push_back(one.cell);
-  const std::uint64_t own = cell_on_axes(sweep, sweep.baseline_cell(), ranking.axes);
+  for (const SweepOption& option : ranking.ranked)
+    if (option.place >= RankPlace::worse || is_guess_against(ranking, option)) rejected.push_back(option.cell);
+  const std::uint64_t baseline = cell_on_axes(sweep, sweep.baseline_cell(), ranking.axes);
   std::optional<RunPair> best;
   std::tuple<bool, bool, bool, bool> best_merit;
   for (const std::uint64_t cell : rejected) {
@@ -68,8 +68,8 @@ std::optional<RunPair> telling_pair(const JudgedSweep& judged, const Ranking& ra
                                &better = judged.trial(pair->to, repetition);
       const bool gains =
           judged.figure().better == Better::higher ? better.value > worse.value : better.value < worse.value;
-      const std::tuple merit{worse.is_failed || gains, std::isfinite(pair->before), cell == own,
-                             first + own == sweep.baseline_cell()};
+      const std::tuple merit{worse.is_failed || gains, std::isfinite(pair->before), cell == baseline,
+                             first + baseline == sweep.baseline_cell()};
       if (best && merit <= best_merit) continue;
       best = std::move(pair);
       best_merit = merit;
@@ -170,8 +170,8 @@ std::optional<SweepAdvice> advise(const SweepReport& report) {
                                       {"mean", chosen.estimate.value},
                                       {"seeds", std::uint64_t{chosen.estimate.by_seed.size()}}};
   const bool is_refuted = confirmation_of(report, judged, *ranking).first == study::Ruling::refuted;
-  const bool is_guess =
-      std::ranges::any_of(ranking->ranked, [&](const SweepOption& one) { return is_guess_against(*ranking, one); });
+  const bool is_guess = std::ranges::any_of(
+      ranking->ranked, [&](const SweepOption& option) { return is_guess_against(*ranking, option); });
   const Clause caveat = join_clauses(
       {ranking->harms.empty() ? "" : "the best mean" + ranking->harms, ranking->shut_out,
        chosen.failures.failed > 0 ? failures_text(chosen.failures) : "", is_refuted ? "refuted on new seeds" : "",

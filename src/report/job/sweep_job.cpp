@@ -308,8 +308,8 @@ bool SweepJob::check_answer(study::Journal& journal, study::StudyOptions trials)
   if (ranking && ranking->unfit.empty()) {
     std::vector<study::RunRequest> requests;
     std::vector<study::CellEstimate> estimates;
-    for (const SweepOption* one : ranking->to_confirm())
-      for (const std::uint64_t row : one->rows) {
+    for (const SweepOption* option : ranking->to_confirm())
+      for (const std::uint64_t row : option->rows) {
         const study::Trial trial = sweep_.trial(report.result.records[row].trial);
         requests.push_back(
             study::check_request(sweep_, trial.cell, {sweep_.sweep_config().repetitions + trial.repetition}));
@@ -324,16 +324,16 @@ bool SweepJob::check_answer(study::Journal& journal, study::StudyOptions trials)
 SweepJobResult SweepJob::run(std::stop_token stop) try {
   const engine::DefaultThreads most_threads{how_.threads};
   const study::SweepConfig& definition = sweep_.sweep_config();
-  StudyPlace place{FolderKind::sweep, std::filesystem::path{definition.file}.stem().string(), {}};
-  if (options_.out && options_.start == StudyStart::replace) place.files = files_of_cells(sweep_);
+  StudyDestination destination{FolderKind::sweep, std::filesystem::path{definition.file}.stem().string(), {}};
+  if (options_.out && options_.start == StudyStart::replace) destination.files = files_of_cells(sweep_);
   if (how_.part) check_names_of_cells(kept_runs_);
   bool is_extended = false;
   if (options_.out && options_.start == StudyStart::resume)
-    place.prepare = [&](const StudyDirectory& folder, const std::vector<NamedHash>& identity) {
+    destination.prepare = [&](const StudyDirectory& folder, const std::vector<NamedHash>& identity) {
       is_extended = extend_stored_sweep(folder, sweep_, how_, identity);
     };
   const bool needs_identity = options_.out || study::ranks_of_study().count() > 1;
-  StudySession session{options_, place, needs_identity ? sweep_.identity() : std::vector<NamedHash>{}, inputs_};
+  StudySession session{options_, destination, needs_identity ? sweep_.identity() : std::vector<NamedHash>{}, inputs_};
   session.check_journal(sweep_);
   const StudyDirectory& directory = session.directory();
   if (options_.out) {

@@ -26,7 +26,7 @@ WhatIfQuestion checked_question(WhatIfQuestion question) {
   return question;
 }
 
-void check_place_of_page(const std::filesystem::path& page) {
+void check_path_of_page(const std::filesystem::path& page) {
   if (!may_become_page(page))
     throw UserError(fmt::format("{}: exists and is not a page of stakemine; choose another --out", page.string()));
   if (::access((std::filesystem::absolute(page).parent_path() / "").c_str(), W_OK) != 0)
@@ -40,7 +40,7 @@ WhatIfJob::WhatIfJob(WhatIfQuestion question, StudyJobOptions options)
   if (options_.out) {
     if (options_.out->empty())
       options_.out = std::filesystem::path{whatif_.sweep().sweep_config().file}.stem().string() + "-whatif.html";
-    check_place_of_page(page());
+    check_path_of_page(page());
   }
   estimates_ = study::check_cells(whatif_.sweep(), &inputs_);
 }

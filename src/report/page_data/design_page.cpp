@@ -20,14 +20,14 @@ std::vector<std::size_t> requirements_by_tightness(const DesignStudy& designs) {
   std::vector<std::tuple<bool, bool, double, double, std::size_t>> keys;
   if (!designs.chosen) return {};
   for (const std::size_t i : designs.telling_requirements()) {
-    const study::Requirement& one = goal.requirements[i];
+    const study::Requirement& requirement = goal.requirements[i];
     const double value = (*designs.chosen)[i + 1];
     const study::TradeOff trade_off =
-        designs.is_met() ? designs.trade_offs[i] : study::TradeOff{.binds = !one.holds(value)};
+        designs.is_met() ? designs.trade_offs[i] : study::TradeOff{.binds = !requirement.holds(value)};
     const std::optional<double> looser =
         trade_off.looser ? designs.result.designs[*trade_off.looser].mean(goal.objective.metric) : std::nullopt;
-    keys.emplace_back(one.is_implied, !trade_off.binds, looser ? -goal.gain(*looser, designs.chosen->front()) : 0,
-                      one.distance(value), i);
+    keys.emplace_back(requirement.is_implied, !trade_off.binds,
+                      looser ? -goal.gain(*looser, designs.chosen->front()) : 0, requirement.distance(value), i);
   }
   std::ranges::sort(keys);
   std::vector<std::size_t> order;
@@ -69,7 +69,8 @@ void write_trade_off(config::JsonWriter& json, const DesignStudy& designs) {
     std::vector<const study::Design*> ranked = designs.ranked();
     members.count("total", ranked.size());
     ranked.resize(std::min(ranked.size(), kMostDesigns));
-    members.objects("designs", ranked, [&](const study::Design* one) { write_design_of_page(members, designs, *one); });
+    members.objects("designs", ranked,
+                    [&](const study::Design* design) { write_design_of_page(members, designs, *design); });
   });
 }
 

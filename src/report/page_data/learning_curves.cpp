@@ -64,7 +64,7 @@ TrialCurve take_curve(std::vector<std::optional<double>>& values) {
 
 CellCurves curves_of_cells(const SweepReport& report) {
   const StudyResult& result = report.result;
-  const auto first = std::ranges::find_if(report.curves, [](const TrialCurve& one) { return !one.column.empty(); });
+  const auto first = std::ranges::find_if(report.curves, [](const TrialCurve& curve) { return !curve.column.empty(); });
   if (first == report.curves.end()) return {};
   std::vector<std::map<double, std::vector<double>>> by_round(result.cells.size());
   std::vector<std::size_t> runs(result.cells.size());

@@ -101,17 +101,18 @@ ResultTable table_of_settings(const std::vector<std::string>& names, const std::
     configs.push_back(config::parse_json_file(folder / "config.json"));
   }
   std::vector<const config::Value*> all(configs.size());
-  std::ranges::transform(configs, all.begin(), [](const config::Value& one) { return &one; });
+  std::ranges::transform(configs, all.begin(), [](const config::Value& value) { return &value; });
   std::vector<ConfigDifference> settings = network_differences(all);
-  std::erase_if(settings, [](const ConfigDifference& one) { return !one.changes_results; });
+  std::erase_if(settings, [](const ConfigDifference& difference) { return !difference.changes_results; });
   if (settings.size() > kMostSettings) {
     table.caption = fmt::format("{} of {} settings that differ; `diff` lists all", kMostSettings, settings.size());
     settings.resize(kMostSettings);
   }
-  table.add_words("setting", settings, [](const ConfigDifference& one) { return one.pointer; });
+  table.add_words("setting", settings, [](const ConfigDifference& difference) { return difference.pointer; });
   for (std::size_t index = 0; index < names.size(); ++index)
-    table.add_words(names[index], settings,
-                    [&](const ConfigDifference& one) { return one.values[index].empty() ? "–" : one.values[index]; });
+    table.add_words(names[index], settings, [&](const ConfigDifference& difference) {
+      return difference.values[index].empty() ? "–" : difference.values[index];
+    });
   return table;
 }
 
@@ -134,9 +135,9 @@ Findings findings_of_curves(std::vector<StoredCurves>& studies, const std::vecto
       table.add_column(label_of_scale_column(column), rows,
                        [&](const auto& row) { return mean_on_curve(column, studies[row.second][column], row.first); });
   const auto ratio = [&](std::uint64_t nodes, std::size_t study) -> std::optional<double> {
-    const StoredCurve &first = studies.front()["round_time_s"], &own = studies[study]["round_time_s"];
+    const StoredCurve &first = studies.front()["round_time_s"], &curve = studies[study]["round_time_s"];
     if (!first.contains(nodes) || first.at(nodes).mean <= 0) return std::nullopt;
-    return own.at(nodes).mean / first.at(nodes).mean;
+    return curve.at(nodes).mean / first.at(nodes).mean;
   };
   std::vector<std::optional<double>> ratios;
   ratios.reserve(rows.size());
@@ -152,7 +153,8 @@ Findings findings_of_curves(std::vector<StoredCurves>& studies, const std::vecto
     for (std::size_t index = 0; rows.contains({nodes, index}); ++index) {
       times.push_back(
           say("{} in `{}`", mean_on_curve("round_time_s", studies[index]["round_time_s"], nodes), names[index]));
-      if (const auto own = ratio(nodes, index); own && index > 0) times[index] += " (" + factor_text(*own) + ")";
+      if (const auto factor = ratio(nodes, index); factor && index > 0)
+        times[index] += " (" + factor_text(*factor) + ")";
     }
     if (times.size() == studies.size())
       verdict = say("Round time at {}: {}.", plural(nodes, "node"), list_clauses(times, "and"));

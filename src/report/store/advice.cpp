@@ -37,12 +37,12 @@ bool is_advice_base(std::string_view name) {
 
 void write_advice_json(std::ostream& out, std::span<const Advice> advice) {
   config::Value::Array list;
-  for (const Advice& one : advice) {
+  for (const Advice& item : advice) {
     config::Value set = config::Value::make_object();
-    for (const config::Override& change : one.set) set.set(config::pointer_of(change.path), change.value);
+    for (const config::Override& change : item.set) set.set(config::pointer_of(change.path), change.value);
     config::Value& entry = list.emplace_back(config::Value::make_object(
-        {{"base", one.base}, {"set", set}, {"metric", one.metric}, {"before", one.before}, {"after", one.after}}));
-    for (const config::Entry& detail : one.details) entry.set(detail.key, detail.value);
+        {{"base", item.base}, {"set", set}, {"metric", item.metric}, {"before", item.before}, {"after", item.after}}));
+    for (const config::Entry& detail : item.details) entry.set(detail.key, detail.value);
   }
   out << config::to_json(list, config::Layout::indented) << '\n';
 }

@@ -60,12 +60,13 @@ std::vector<ConfigDifference> network_differences(const std::vector<const config
   std::vector<config::Value> whole;
   whole.reserve(configs.size());
   std::vector<const config::Value*> pointers;
-  for (const config::Value* const one : configs) pointers.push_back(&whole.emplace_back(with_implied_defaults(*one)));
+  for (const config::Value* const stored_config : configs)
+    pointers.push_back(&whole.emplace_back(with_implied_defaults(*stored_config)));
   // A field that no config has differs only as a result of another difference, such as that of the mode.
   const std::vector<ConfigDifference> stored = config_differences(configs);
   std::vector<ConfigDifference> differences = config_differences(pointers);
-  std::erase_if(differences, [&](const ConfigDifference& one) {
-    return std::ranges::count(stored, one.pointer, &ConfigDifference::pointer) == 0;
+  std::erase_if(differences, [&](const ConfigDifference& difference) {
+    return std::ranges::count(stored, difference.pointer, &ConfigDifference::pointer) == 0;
   });
   return differences;
 }

@@ -152,8 +152,8 @@ bool is_removed_with(const fs::path& folder, FolderKind kind, const fs::path& fi
   std::error_code error;
   const fs::path real = fs::canonical(file, error);
   if (error) return false;
-  const auto is_in = [&](const fs::path& one, FolderKind of) {
-    return is_file_of(of, real.filename().string()) && fs::equivalent(real.parent_path(), one, error);
+  const auto is_in = [&](const fs::path& parent, FolderKind of) {
+    return is_file_of(of, real.filename().string()) && fs::equivalent(real.parent_path(), parent, error);
   };
   const auto is_in_run = [&](const fs::path& run) { return is_in(run, FolderKind::run); };
   const auto is_in_part = [&](const fs::path& part) { return is_in(part, FolderKind::sweep); };
@@ -239,9 +239,9 @@ void refuse_results_of_user(const fs::path& study, FolderKind kind) {
   // A damaged manifest, or one of 0.1.0, lists nothing. The usual tables beside it are still those of the study.
   const bool lacks_list = manifest.files.empty() && path_exists(study / "manifest.json");
   for (const auto& [name, mark] : kMarks) {
-    const bool is_own =
+    const bool is_of_study =
         name != "failures.csv" && (lacks_list || std::ranges::count(manifest.files, name, &NamedHash::name) > 0);
-    if (!is_own && is_file_of(kind, name) && path_exists(study / name) &&
+    if (!is_of_study && is_file_of(kind, name) && path_exists(study / name) &&
         !has_near_beginning(study / name, mark, kLongestHeader))
       refuse_file_of_user(study / name);
   }
@@ -299,11 +299,11 @@ bool is_study(FolderKind kind) {
 }
 
 bool is_file_of(FolderKind kind, std::string_view name) {
-  const std::span<const std::string_view> own = own_files_of(kind);
-  if (own.empty()) return false;
+  const std::span<const std::string_view> files = own_files_of(kind);
+  if (files.empty()) return false;
   if (name == kConclusionsName) return is_study(kind);
-  const bool advises = is_study(kind) && has_name(own, kAdviceName);
-  return has_name(kFilesOfAllKinds, name) || has_name(own, name) || (advises && is_advice_base(name));
+  const bool advises = is_study(kind) && has_name(files, kAdviceName);
+  return has_name(kFilesOfAllKinds, name) || has_name(files, name) || (advises && is_advice_base(name));
 }
 
 std::vector<fs::path> kept_run_folders(const fs::path& study, FolderKind kind) {

@@ -146,7 +146,9 @@ TableDifference table_difference(const std::filesystem::path& left, const std::f
                                           std::inserter(unshared_measures, unshared_measures.end()));
   NamedTable first{left}, second{right};
   const std::vector<ComparedColumn> columns = compared_columns(first, second, names);
-  const auto differs = [&](const ComparedColumn& one) { return first.cell(one.left) != second.cell(one.right); };
+  const auto differs = [&](const ComparedColumn& column) {
+    return first.cell(column.left) != second.cell(column.right);
+  };
   TableDifference difference;
   NameSet study_cells, different_study_cells;
   while (true) {
@@ -160,9 +162,10 @@ TableDifference table_difference(const std::filesystem::path& left, const std::f
     if (difference.lines++ > 0) continue;
     difference.axes = axes;
     difference.first = has_left ? first.line() : second.line();
-    for (const ComparedColumn& one : columns)
-      if (differs(one))
-        difference.cells.push_back({one.name, std::string{first.cell(one.left)}, std::string{second.cell(one.right)}});
+    for (const ComparedColumn& column : columns)
+      if (differs(column))
+        difference.cells.push_back(
+            {column.name, std::string{first.cell(column.left)}, std::string{second.cell(column.right)}});
   }
 }
 

@@ -99,9 +99,9 @@ bool resists_clearly_better(const Judgement& first, const Judgement& second) {
 }
 
 bool success_decides(const std::vector<Judgement>& runs) {
-  return std::ranges::any_of(runs, [&](const Judgement& one) {
-    return std::ranges::any_of(runs, [&](const Judgement& other) { return resists_clearly_better(one, other); }) &&
-           std::ranges::none_of(runs, [&](const Judgement& other) { return is_clearly_better(other, one); });
+  return std::ranges::any_of(runs, [&](const Judgement& run) {
+    return std::ranges::any_of(runs, [&](const Judgement& other) { return resists_clearly_better(run, other); }) &&
+           std::ranges::none_of(runs, [&](const Judgement& other) { return is_clearly_better(other, run); });
   });
 }
 

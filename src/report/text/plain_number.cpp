@@ -21,7 +21,8 @@ std::string plain_number(double number, double digit) {
   if (!std::isfinite(size) || size < kLeast || size >= kMost) return format_significant(rounded);
   const int decimals = std::max(0, -static_cast<int>(std::lround(std::log10(digit))));
   std::string text = fmt::format("{:.{}f}", size, decimals);
-  for (std::size_t place = std::min(text.find('.'), text.size()); place > 3; place -= 3) text.insert(place - 3, ",");
+  for (std::size_t position = std::min(text.find('.'), text.size()); position > 3; position -= 3)
+    text.insert(position - 3, ",");
   return (rounded < 0 ? "-" : "") + text;
 }
 

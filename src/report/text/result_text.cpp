@@ -59,7 +59,8 @@ std::string settings_text(const ResultPart& table, std::size_t width) {
   const auto assignment_of = [](const std::vector<std::string>& row) { return printable(row[0] + "=" + row[1]); };
   std::size_t column = 0;
   for (const std::vector<std::string>& row : rows)
-    if (const std::size_t own = width_of_text(assignment_of(row)); 2 * own <= width) column = std::max(column, own);
+    if (const std::size_t length = width_of_text(assignment_of(row)); 2 * length <= width)
+      column = std::max(column, length);
   std::string text;
   for (const std::vector<std::string>& row : rows) {
     std::string start = assignment_of(row);

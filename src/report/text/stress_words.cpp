@@ -83,14 +83,14 @@ std::vector<std::string> unchecked_parts(const StressReport& report) {
 
 std::vector<double> repeated_rates(const stress::StressCell& cell) {
   std::vector<double> rates;
-  for (const stress::Repetition& one : cell.repetitions) rates.push_back(one.messages_a_second);
+  for (const stress::Repetition& repetition : cell.repetitions) rates.push_back(repetition.messages_a_second);
   return rates;
 }
 
 std::vector<double> repeated_latencies_s(const stress::StressCell& cell, std::size_t quantile) {
   std::vector<double> latencies_s;
-  for (const stress::Repetition& one : cell.repetitions)
-    if (one.corrected_s) latencies_s.push_back(one.corrected_s->at(quantile));
+  for (const stress::Repetition& repetition : cell.repetitions)
+    if (repetition.corrected_s) latencies_s.push_back(repetition.corrected_s->at(quantile));
   return latencies_s;
 }
 

@@ -151,15 +151,17 @@ std::string lines_of_row(const std::vector<TextColumn>& columns, const std::vect
   std::string below;
   for (std::size_t index = 0, left = kColumnGap; index < columns.size(); left += widths[index++] + kColumnGap) {
     const TextColumn& column = columns[index];
-    const std::vector<std::string> own = column.lines_of(row);
-    if (index + 1 == columns.size() && !column.is_number && left + width_of_text(own.front()) > width) {
-      if (!own.front().empty()) below = wrapped_lines(std::string(kBelowRow, ' '), column.cells[row], kBelowRow, width);
+    const std::vector<std::string> cell_lines = column.lines_of(row);
+    if (index + 1 == columns.size() && !column.is_number && left + width_of_text(cell_lines.front()) > width) {
+      if (!cell_lines.front().empty())
+        below = wrapped_lines(std::string(kBelowRow, ' '), column.cells[row], kBelowRow, width);
       continue;
     }
-    lines.resize(std::max(lines.size(), own.size()));
-    for (std::size_t line = 0; line < own.size(); ++line) {
-      const std::size_t begin = left + (column.is_number ? widths[index] - width_of_text(own[line]) : 0);
-      if (!own[line].empty()) lines[line].append(begin - width_of_text(lines[line]), ' ').append(own[line]);
+    lines.resize(std::max(lines.size(), cell_lines.size()));
+    for (std::size_t line = 0; line < cell_lines.size(); ++line) {
+      const std::size_t begin = left + (column.is_number ? widths[index] - width_of_text(cell_lines[line]) : 0);
+      if (!cell_lines[line].empty())
+        lines[line].append(begin - width_of_text(lines[line]), ' ').append(cell_lines[line]);
     }
   }
   std::string text;
