@@ -20,7 +20,7 @@ void put_nearest_first(std::vector<Neighbour>& neighbours, double wanted, const 
     const auto middle = first + (last - first) / 2;
     std::nth_element(first, middle, last, is_nearer);
     double nearer_weight = 0;
-    for (auto one = first; one != middle; ++one) nearer_weight += weight_of(*one);
+    for (auto nearer = first; nearer != middle; ++nearer) nearer_weight += weight_of(*nearer);
     if (nearer_weight < wanted) {
       wanted -= nearer_weight;
       first = middle;
