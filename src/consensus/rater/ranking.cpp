@@ -21,23 +21,23 @@ struct RankedPlayer {
 };
 
 // The players [first, end) have the same gain.
-struct SharedPlace {
+struct TiedPlayers {
   std::size_t first = 0, end = 0;
   double log_sum = 0;  // ln Σ e over the players [0, end)
 };
 
 // Uses logarithms, because exp(μ / c) overflows if c is small. \param players from the worst to the best.
-std::vector<SharedPlace> places_of(const std::vector<RankedPlayer>& players) {
-  std::vector<SharedPlace> places;
+std::vector<TiedPlayers> ties_of(const std::vector<RankedPlayer>& players) {
+  std::vector<TiedPlayers> ties;
   double log_sum = kLastPlace;
   for (std::size_t i = 0; i < players.size(); ++i) {
     const double strength = players[i].strength;
     log_sum = std::max(log_sum, strength) + std::log1p(std::exp(-std::abs(log_sum - strength)));
-    if (i == 0 || players[i].gain != players[i - 1].gain) places.push_back({.first = i});
-    places.back().end = i + 1;
-    places.back().log_sum = log_sum;
+    if (i == 0 || players[i].gain != players[i - 1].gain) ties.push_back({.first = i});
+    ties.back().end = i + 1;
+    ties.back().log_sum = log_sum;
   }
-  return places;
+  return ties;
 }
 
 // The A_q players of a place add the same terms, so each place counts once. If p is a player's p_iq at its own place,
@@ -56,19 +56,19 @@ void play_match(const Match& match, const RankingRater::Options& options, std::s
       tree_sum_of(players.size(), [&](std::size_t i) { return players[i].variance + options.beta * options.beta; }));
   for (RankedPlayer& player : players) player.strength = (player.skill->mu - largest_mu) / c;
   std::stable_sort(players.begin(), players.end(), [](const auto& a, const auto& b) { return a.gain < b.gain; });
-  const std::vector<SharedPlace> places = places_of(players);
+  const std::vector<TiedPlayers> ties = ties_of(players);
   constexpr double kLeastShrinking = 0.0001;
-  double quotients = 0, squares = 0, log_better = places.back().log_sum;
-  for (std::size_t index = places.size(); index-- > 0;) {
-    const SharedPlace& place = places[index];
-    const double quotient = std::exp(place.log_sum - log_better);
+  double quotients = 0, squares = 0, log_better = ties.back().log_sum;
+  for (std::size_t index = ties.size(); index-- > 0;) {
+    const TiedPlayers& tie = ties[index];
+    const double quotient = std::exp(tie.log_sum - log_better);
     quotients = 1 + quotient * quotients;
     squares = 1 + quotient * quotient * squares;
-    log_better = place.log_sum;
-    for (std::size_t i = place.first; i < place.end; ++i) {
+    log_better = tie.log_sum;
+    for (std::size_t i = tie.first; i < tie.end; ++i) {
       const RankedPlayer& player = players[i];
-      const double p = std::exp(player.strength - place.log_sum), spread = std::sqrt(player.variance) / c;
-      const double omega = 1 / static_cast<double>(place.end - place.first) - p * quotients;
+      const double p = std::exp(player.strength - tie.log_sum), spread = std::sqrt(player.variance) / c;
+      const double omega = 1 / static_cast<double>(tie.end - tie.first) - p * quotients;
       const double delta = p * quotients - p * p * squares;
       player.skill->mu += omega * player.variance / c;
       player.skill->sigma =
