@@ -31,9 +31,10 @@ std::optional<uid_t> other_owner_of(const std::filesystem::path& path) {
   struct stat status {};
   if (::lstat(path.c_str(), &status) != 0 || status.st_uid == ::geteuid()) return std::nullopt;
   // The folder above is tried first, since another process may be checking whether this one is empty.
-  std::optional<uid_t> own = owner_of_new_file(path.has_parent_path() ? path.parent_path() : ".", status.st_dev);
-  if (!own && S_ISDIR(status.st_mode)) own = owner_of_new_file(path, status.st_dev);
-  return own == status.st_uid ? std::nullopt : std::optional{status.st_uid};
+  std::optional<uid_t> new_file_owner =
+      owner_of_new_file(path.has_parent_path() ? path.parent_path() : ".", status.st_dev);
+  if (!new_file_owner && S_ISDIR(status.st_mode)) new_file_owner = owner_of_new_file(path, status.st_dev);
+  return new_file_owner == status.st_uid ? std::nullopt : std::optional{status.st_uid};
 }
 
 }  // namespace

@@ -76,8 +76,8 @@ CpuTimes cpu_times() {
     ::clock_gettime(clock, &time);
     return static_cast<double>(time.tv_sec) + 1e-9 * static_cast<double>(time.tv_nsec);
   };
-  const double own_s = read_s(CLOCK_THREAD_CPUTIME_ID);
-  return {own_s, read_s(CLOCK_PROCESS_CPUTIME_ID) - own_s};
+  const double thread_s = read_s(CLOCK_THREAD_CPUTIME_ID);
+  return {thread_s, read_s(CLOCK_PROCESS_CPUTIME_ID) - thread_s};
 }
 
 CoreWaits::CoreWaits() {

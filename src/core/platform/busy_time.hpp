@@ -22,7 +22,7 @@ class BusyTime {
 
 /// The CPU time so far of the calling thread, and of all other threads of this process.
 struct CpuTimes {
-  double own_s = 0, others_s = 0;
+  double thread_s = 0, others_s = 0;
 };
 [[nodiscard]] CpuTimes cpu_times();
 

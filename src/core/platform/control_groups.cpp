@@ -16,8 +16,8 @@ Limit number_in(const std::string& file) {
   return std::ifstream{file} >> number && number >= 0 ? Limit{number} : std::nullopt;
 }
 
-Limit least_of(Limit one, Limit other) {
-  return one && (!other || *one < *other) ? one : other;
+Limit least_of(Limit first, Limit second) {
+  return first && (!second || *first < *second) ? first : second;
 }
 
 // A line of /proc/self/cgroup is "NUMBER:CONTROLLER,…:PATH". The line of version 2 names no controller.

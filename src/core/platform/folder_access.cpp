@@ -27,13 +27,13 @@ void copy_extended_attribute(const char* from, int to, const char* name) {
 
 bool is_mount_point(const char* folder) {
   constexpr unsigned kMountRoot = 0x2000;  // STATX_ATTR_MOUNT_ROOT, which older headers lack
-  struct statx own {};
+  struct statx status {};
   struct statx parent {};
-  if (::statx(AT_FDCWD, folder, 0, 0, &own) != 0 ||
+  if (::statx(AT_FDCWD, folder, 0, 0, &status) != 0 ||
       ::statx(AT_FDCWD, (std::string{folder} + "/..").c_str(), 0, 0, &parent) != 0)
     return false;
-  return (own.stx_attributes & kMountRoot) != 0 || own.stx_dev_major != parent.stx_dev_major ||
-         own.stx_dev_minor != parent.stx_dev_minor;
+  return (status.stx_attributes & kMountRoot) != 0 || status.stx_dev_major != parent.stx_dev_major ||
+         status.stx_dev_minor != parent.stx_dev_minor;
 }
 
 void copy_folder_access(const char* model, const char* folder) {

@@ -32,8 +32,8 @@ struct ThreadCensus {
   std::mutex mutex;
   std::size_t scopes = 0;  // the living objects of OwnThreads
   bool has_begun = false;
-  ThreadIds of_host;  // when the first of these scopes began
-  ThreadIds own;      // when the last one ended; oneTBB may keep its workers, or end them
+  ThreadIds of_host;     // when the first of these scopes began
+  ThreadIds of_library;  // when the last one ended; oneTBB may keep its workers, or end them
   std::size_t room = 0;
   bool has_met_limit = false;
 };
@@ -75,7 +75,7 @@ OwnThreads::OwnThreads() {
   ThreadCensus& census = thread_census();
   const std::scoped_lock lock{census.mutex};
   if (census.scopes == 0 && census.has_begun) {
-    const std::size_t before = std::exchange(census.of_host, threads_except(census.own)).size();
+    const std::size_t before = std::exchange(census.of_host, threads_except(census.of_library)).size();
     if (census.of_host.size() != before) {
       census.room = 0;
       census.has_met_limit = false;
@@ -88,7 +88,7 @@ OwnThreads::~OwnThreads() {
   ThreadCensus& census = thread_census();
   const std::scoped_lock lock{census.mutex};
   try {
-    if (--census.scopes == 0 && census.has_begun) census.own = threads_except(census.of_host);
+    if (--census.scopes == 0 && census.has_begun) census.of_library = threads_except(census.of_host);
   } catch (const std::bad_alloc&) {  // The new threads then count as the host's, which is safe.
   }
 }
