@@ -27,8 +27,9 @@ Met meet_condition(const ScatterRequest& request, std::span<const VirtualTime> a
   std::vector<std::pair<VirtualTime, std::uint64_t>> order;
   for (std::uint64_t index = 0; index < arrivals.size(); ++index)
     if (arrivals[index] < latest.time) order.emplace_back(arrivals[index], index);
-  std::ranges::sort(order, {}, [&](const auto& one) {
-    return std::pair{one.first, breaks_ties ? tie_rank(request.tie_seed, request.targets[one.second]) : one.second};
+  std::ranges::sort(order, {}, [&](const auto& arrival) {
+    return std::pair{arrival.first,
+                     breaks_ties ? tie_rank(request.tie_seed, request.targets[arrival.second]) : arrival.second};
   });
   for (std::uint64_t taken = 0; taken < order.size(); ++taken)
     if (request.condition->is_met_by(order[taken].second))

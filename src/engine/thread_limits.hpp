@@ -31,7 +31,7 @@ class OutOfThreads final : public std::runtime_error {
 /// \param body takes a stop token, or nothing. \throws OutOfThreads
 [[nodiscard]] std::jthread start_thread(auto body) try {
   return std::jthread{
-      [own = std::make_unique<platform::OwnThreads>(), body = std::move(body)](const std::stop_token& stop) {
+      [thread_scope = std::make_unique<platform::OwnThreads>(), body = std::move(body)](const std::stop_token& stop) {
         if constexpr (std::invocable<decltype(body), std::stop_token>) {
           body(stop);
         } else {
