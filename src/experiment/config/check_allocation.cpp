@@ -51,16 +51,16 @@ bool has_sized_chunks(const ExperimentConfig& config) {
 }
 
 void check_allocation(const ExperimentConfig& config, config::Reader& reader) {
-  const config::Value place;
+  const config::Value no_value;
   if (config.protocol.pieces && config.protocol.dispatch && !has_sized_chunks(config)) {
     const auto section = reader.enter("protocol");
     reader.error_at(
-        "pieces", place,
+        "pieces", no_value,
         R"(is impossible with chunks of a fixed size; set /protocol/dispatch/queue to "guided", or remove it)");
   }
   if (!config.allocation) return;
   if (config.task.make()->miners_hold_data()) {
-    reader.error_at("allocation", place,
+    reader.error_at("allocation", no_value,
                     R"(has no effect if miners hold the data; remove it, or choose the placement "coordinator" )"
                     R"(of the task "learning", or give "timing" its "shards")");
     return;
@@ -70,12 +70,12 @@ void check_allocation(const ExperimentConfig& config, config::Reader& reader) {
   const std::string& name = config.allocation->policy.name();
   const bool sizes_chunks = has_chunk_policy(config);
   if (sizes_chunks && !config.protocol.dispatch)
-    reader.error_at("policy", place,
+    reader.error_at("policy", no_value,
                     fmt::format(R"("{}" chooses the sizes of chunks, but the run has none; set /protocol/dispatch, )"
                                 R"(for example to {{"queue": "shared"}})",
                                 name));
   if (protocol::queue_of(config.protocol).is_shared && !has_sized_chunks(config))
-    reader.error_at("policy", place,
+    reader.error_at("policy", no_value,
                     fmt::format(R"("{}" only sets weights, which a shared queue ignores; set /protocol/dispatch/queue )"
                                 R"(to "guided" or "by_stake", or let the policy choose the sizes of chunks)",
                                 name));

@@ -35,7 +35,7 @@ std::vector<FoundConflict> find_conflicts(const ExperimentConfig& config, std::o
   const auto task = config.task.make();
   FeatureFacts facts{.config = config, .task = *task};
   std::vector<FoundConflict> found;
-  std::set<std::pair<std::string, std::string_view>> places;
+  std::set<std::pair<std::string, std::string_view>> reported;
   for (const Conflict& row : conflicts()) {
     const ConflictStep step = row.step;
     if ((only ? step != *only : step == ConflictStep::model) || !row.with->is_on(facts)) continue;
@@ -43,7 +43,7 @@ std::vector<FoundConflict> find_conflicts(const ExperimentConfig& config, std::o
       for (facts.item = 0; facts.item < (refused->items != nullptr ? refused->items(config) : 1); ++facts.item) {
         if (!refused->is_on(facts)) continue;
         const std::string place = place_of_conflict(row, *refused, facts);
-        if (places.emplace(place, row.with->pointer).second) found.push_back({step, &row, refused, place});
+        if (reported.emplace(place, row.with->pointer).second) found.push_back({step, &row, refused, place});
       }
   }
   return found;

@@ -28,16 +28,16 @@ struct ValidatorTasks {
 
 // Reports behaviours and options of validator groups that have no effect or would block the run.
 void check_validator_groups(const ExperimentConfig& config, const ValidatorTasks& tasks, config::Reader& reader) {
-  const config::Value place;
+  const config::Value no_value;
   const auto list = reader.enter("validators");
   for (std::size_t index = 0; index < config.validators.size(); ++index) {
     const ValidatorGroupConfig& group = config.validators[index];
     const auto item = reader.enter(index);
     const auto rater = group.behavior.make();
     if (!tasks.vote && rater->voting() == consensus::VotingBehavior::equivocating)
-      reader.error_at("behavior", place, "equivocates, but validators do not vote; set \"quorum\" in the consensus");
+      reader.error_at("behavior", no_value, "equivocates, but validators do not vote; set \"quorum\" in the consensus");
     if (!tasks.may_be_silent && rater->voting() == consensus::VotingBehavior::silent)
-      reader.error_at("behavior", place,
+      reader.error_at("behavior", no_value,
                       "would block the run, because the coordinator waits for all ratings; set \"rating_deadline\" in "
                       "the consensus");
     if (tasks.rate) continue;
@@ -52,7 +52,7 @@ void check_validator_groups(const ExperimentConfig& config, const ValidatorTasks
                                           {"evaluation_cost", group.evaluation_cost > 0 && !checks},
                                           {"sample", group.sample.has_value()}})
       if (is_given)
-        reader.error_at(field, place, "has no effect, because these validators vote but do not rate; remove it");
+        reader.error_at(field, no_value, "has no effect, because these validators vote but do not rate; remove it");
   }
 }
 
@@ -79,32 +79,32 @@ void refuse_steps_that_need_ratings(const ExperimentConfig& config, config::Read
 }
 
 void check_favoured_groups(const ExperimentConfig& config, config::Reader& reader) {
-  const config::Value place;
+  const config::Value no_value;
   for (std::size_t index = 0; index < config.validators.size(); ++index) {
     const std::string favoured = config.validators[index].behavior.make()->favours();
     if (favoured.empty() || has_group(config.miners, favoured)) continue;
     const auto list = reader.enter("validators");
     const auto item = reader.enter(index);
-    reader.error_at("behavior", place, fmt::format("no group of miners has the name \"{}\"", favoured));
+    reader.error_at("behavior", no_value, fmt::format("no group of miners has the name \"{}\"", favoured));
   }
 }
 
 }  // namespace
 
 void check_validators(const ExperimentConfig& config, config::Reader& reader) {
-  const config::Value place;
+  const config::Value no_value;
   const bool has_consensus = static_cast<bool>(config.consensus);
   if (has_consensus && config.validators.empty())
-    reader.error_at("consensus", place, "needs validators; add a section \"validators\"");
+    reader.error_at("consensus", no_value, "needs validators; add a section \"validators\"");
   if (!has_consensus && !config.validators.empty())
-    reader.error_at("validators", place, "have no effect without a consensus; add a section \"consensus\"");
+    reader.error_at("validators", no_value, "have no effect without a consensus; add a section \"consensus\"");
   check_favoured_groups(config, reader);
   const auto rule = has_consensus ? config.consensus.make() : nullptr;
   const auto ratings = has_consensus ? rule->ratings() : std::nullopt;
   const bool votes = has_consensus && rule->vote_options().has_value();
   if (ratings && ratings->rounds_per_epoch > config.rounds)
     reader.error_at(
-        "consensus", place,
+        "consensus", no_value,
         fmt::format("an epoch is longer than the run; expected at most {} rounds per epoch", config.rounds));
   if (has_consensus)
     check_validator_groups(
@@ -115,15 +115,15 @@ void check_validators(const ExperimentConfig& config, config::Reader& reader) {
   const auto section = reader.enter("incentives");
   const bool by_consensus = config.incentives.reward.make()->reads() == incentive::Evidence::consensus;
   if (by_consensus && !ratings)
-    reader.error_at("reward", place, R"("consensus" needs ratings; add a section "consensus" of the type "yuma")");
+    reader.error_at("reward", no_value, R"("consensus" needs ratings; add a section "consensus" of the type "yuma")");
   if (ratings && config.incentives.rounds_per_epoch)
-    reader.error_at("rounds_per_epoch", place, "has no effect; set it only in the section \"consensus\"");
+    reader.error_at("rounds_per_epoch", no_value, "has no effect; set it only in the section \"consensus\"");
   if (!config.incentives.slashing) return;
   const auto slashing = reader.enter("slashing");
   if (config.incentives.slashing->equivocation > 0 && !votes)
-    reader.error_at("equivocation", place, "has no effect without votes; set \"quorum\" in the consensus");
+    reader.error_at("equivocation", no_value, "has no effect without votes; set \"quorum\" in the consensus");
   if (config.incentives.slashing->wrong_result > 0 && !config.protocol.verification)
-    reader.error_at("wrong_result", place, R"(has no effect without a "verification" in the section "protocol")");
+    reader.error_at("wrong_result", no_value, R"(has no effect without a "verification" in the section "protocol")");
 }
 
 }  // namespace stakemine::experiment

@@ -225,8 +225,8 @@ void warn_of_waiting_aggregators(const ExperimentConfig& config, Warnings& warni
 void warn_of_unused_capacities(const ExperimentConfig& config, Warnings& warnings) {
   if (config.incentives.reward.make()->reads() == incentive::Evidence::weight) return;
   const auto warn = [&](RareQuantity MinerGroup::*field, std::string_view words) {
-    const auto group =
-        std::ranges::find_if(config.miners, [&](const auto& one) { return (one.*field).get().has_value(); });
+    const auto group = std::ranges::find_if(
+        config.miners, [&](const auto& candidate) { return (candidate.*field).get().has_value(); });
     if (group != config.miners.end())
       add_warning(warnings, "unused_setting", fmt::format("/miners/{}/{}", group - config.miners.begin(), words));
   };
@@ -264,8 +264,10 @@ void warn_of_unused_hosts(const ExperimentConfig& config, Warnings& warnings) {
   const auto* const graph = config.network.options_as<network::Graph::Options>();
   if (graph == nullptr || !graph->topology || graph->topology->content == nullptr) return;
   const std::string& key = graph->topology->content->host_bandwidth_key;
-  const auto has_own = [](const MinerGroup& group) { return group.bandwidth || group.upload || group.download; };
-  if (!key.empty() && std::ranges::none_of(config.miners, has_own))
+  const auto has_own_bandwidth = [](const MinerGroup& group) {
+    return group.bandwidth || group.upload || group.download;
+  };
+  if (!key.empty() && std::ranges::none_of(config.miners, has_own_bandwidth))
     add_warning(warnings, "unused_setting",
                 fmt::format(R"(the nodes of /network/topology have "{}", but the miners' bandwidths come from )"
                             R"(/network/link; "stakemine inspect" proposes a config that reads them)",
@@ -275,8 +277,8 @@ void warn_of_unused_hosts(const ExperimentConfig& config, Warnings& warnings) {
 void warn_of_unpriced_group(const ExperimentConfig& config, Warnings& warnings) {
   const auto has_price = [](const MinerGroup& group) { return group.miner_hour > 0.0; };
   if (!config.prices || config.prices->miner_hour > 0 || std::ranges::none_of(config.miners, has_price)) return;
-  const auto group =
-      std::ranges::find_if(config.miners, [](const MinerGroup& one) { return !one.miner_hour && one.nodes() > 0; });
+  const auto group = std::ranges::find_if(
+      config.miners, [](const MinerGroup& candidate) { return !candidate.miner_hour && candidate.nodes() > 0; });
   if (group != config.miners.end())
     add_warning(warnings, "unpriced_group",
                 fmt::format(R"(the miners of "{}" cost nothing, unlike others; give the group a "miner_hour", which )"

@@ -128,8 +128,9 @@ std::vector<std::string> missing_settings(const ReadDocument& read, std::vector<
   // A known error that names the key has the remedy already.
   std::erase_if(errors, [&](const std::string& line) {
     const std::string pointer = pointer_in_line(line), key = pointer.substr(pointer.rfind('/') + 1);
-    return !is_missing(line) ||
-           std::ranges::any_of(known, [&](const std::string& one) { return one.find(key) != std::string::npos; });
+    return !is_missing(line) || std::ranges::any_of(known, [&](const std::string& known_line) {
+      return known_line.find(key) != std::string::npos;
+    });
   });
   return errors;
 }

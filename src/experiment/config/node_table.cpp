@@ -40,7 +40,7 @@ void read_names_and_places(NodeTable& nodes) {
       nodes.path.path,
       {.text = {.format = nodes.format.value_or(config::TableFormat{}), .column = nodes.name.value_or("")}}};
   const std::optional<std::size_t> name = nodes.name ? table.column_index(*nodes.name) : table.find_column("name");
-  const std::size_t place = nodes.place ? table.column_index(*nodes.place) : 0;
+  const std::size_t place_column = nodes.place ? table.column_index(*nodes.place) : 0;
   std::uint64_t total_line = 0;
   std::uint64_t taken_rows = 0;
   config::LineList unplaced;
@@ -61,8 +61,8 @@ void read_names_and_places(NodeTable& nodes) {
       if (!nodes.count_column) repeated.add(table.text(*name));
     }
     if (!nodes.place) continue;
-    nodes.places.insert(nodes.places.end(), rows.copies(), std::string{table.text(place)});
-    if (table.text(place).empty()) unplaced.add(table.line());
+    nodes.places.insert(nodes.places.end(), rows.copies(), std::string{table.text(place_column)});
+    if (table.text(place_column).empty()) unplaced.add(table.line());
   }
   if (nodes.rows == 0) throw UserError(fmt::format("{}: has no rows; expected one for each node", table.path()));
   repeated.warn(table.path());

@@ -33,8 +33,8 @@ void read_with_work(const std::shared_ptr<const tasks::ShardCode>& code, Experim
 
 /// Null unless the config has a user's own work.
 [[nodiscard]] inline std::shared_ptr<const tasks::ShardCode> work_of_config(const ExperimentConfig& config) {
-  const auto* const own = tasks::own_work_of(config.task);
-  return own != nullptr ? own->code : nullptr;
+  const auto* const own_work = tasks::own_work_of(config.task);
+  return own_work != nullptr ? own_work->code : nullptr;
 }
 
 }  // namespace stakemine::experiment

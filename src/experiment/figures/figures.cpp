@@ -133,7 +133,7 @@ const std::vector<DescribedFigure>& described_figures() {
     std::vector<DescribedFigure> figures = table.take();
     for (const protocol::Metric& metric : protocol::round_metrics()) derive_from_column(metric, figures);
     std::ranges::stable_partition(
-        figures, [](const DescribedFigure& one) { return file_of_figure(one.path) == "summary.json"; });
+        figures, [](const DescribedFigure& figure) { return file_of_figure(figure.path) == "summary.json"; });
     return figures;
   }();
   return kFigures;

@@ -223,7 +223,7 @@ void report_joining(const Network& network, RunResult& run, const SimulateOption
   LoneModels lone = train_alone_and_pooled({config, task, run.summary.rounds, measure}, options);
   tasks::FinalModel model = task.final_model(run.parameters, engine::block_runner(config.runtime.threads));
   std::vector<TestedModel> together = test_by_miner(task, model, measure);
-  for (TestedModel& one : together) one.has_diverged = judgement.outcome == Outcome::diverged;
+  for (TestedModel& tested : together) tested.has_diverged = judgement.outcome == Outcome::diverged;
 
   JoiningReport report{.measure = name_of_measure(measure),
                        .column = config.task.options_as<learning::LearningTaskConfig>()->placement.make()->column()};
@@ -234,24 +234,24 @@ void report_joining(const Network& network, RunResult& run, const SimulateOption
   miners.joining.resize(miners.holders.size());
   PairedRows all{.has_events = positive.has_value()};
   for (std::size_t miner = 0; miner < miners.joining.size(); ++miner) {
-    PairedRows own{.alone = measured_rows(lone.alone[miner], measure),
-                   .together = measured_rows(together[miner], measure),
-                   .pooled = measured_rows(lone.pooled[miner], measure),
-                   .has_events = all.has_events};
+    PairedRows paired{.alone = measured_rows(lone.alone[miner], measure),
+                      .together = measured_rows(together[miner], measure),
+                      .pooled = measured_rows(lone.pooled[miner], measure),
+                      .has_events = all.has_events};
     if (positive)
       for (const std::uint32_t row : test_rows[miner])
-        own.labels.push_back(data.labels[data.train_count + row] == *positive ? 1 : 0);
+        paired.labels.push_back(data.labels[data.train_count + row] == *positive ? 1 : 0);
     if (!data.groups.empty())
-      for (const std::uint32_t row : test_rows[miner]) own.groups.push_back(data.groups[data.train_count + row]);
+      for (const std::uint32_t row : test_rows[miner]) paired.groups.push_back(data.groups[data.train_count + row]);
     MinerJoining& joining = miners.joining[miner];
-    joining = {lone.alone[miner].scores, lone.pooled[miner].scores, joining_figures(own, measure)};
+    joining = {lone.alone[miner].scores, lone.pooled[miner].scores, joining_figures(paired, measure)};
     const bool is_named = miner < miners.names.size() && !miners.names[miner].empty();
     joining.figures.name = is_named ? miners.names[miner] : fmt::format("miner {}", miner);
     joining.figures.rows = miners.holders[miner].rows;
-    if (own.alone.has_diverged) {
+    if (paired.alone.has_diverged) {
       report.diverged = report.diverged.value_or(0) + 1;
-    } else if (!own.alone.values.empty()) {
-      append_paired(own, all);
+    } else if (!paired.alone.values.empty()) {
+      append_paired(paired, all);
     }
   }
   report.all = figures_of_all(std::move(all), measure);

@@ -182,7 +182,7 @@ class LoneJobs {
             ? test_by_miner(request_.task, request_.task.final_model(training.parameters(), {}), request_.measure)
             : test_by_miner(training.task(), model, request_.measure);
     if (has_diverged(training.task(), model, training.first_parameters()))
-      for (TestedModel& one : tested) one.has_diverged = true;
+      for (TestedModel& tested_model : tested) tested_model.has_diverged = true;
     if (active.job == 0) {
       models_.pooled = std::move(tested);
     } else {

@@ -37,9 +37,9 @@ std::uint64_t rows_of_equal_epochs(std::uint64_t batch, const learning::Partitio
   double rows = 0;
   double steps_of_rows = 0;
   for (const learning::RowRange held : partition.held) {
-    const auto own = static_cast<double>(held.size());
-    rows += own;
-    steps_of_rows += own * std::ceil(own / static_cast<double>(batch));
+    const auto held_rows = static_cast<double>(held.size());
+    rows += held_rows;
+    steps_of_rows += held_rows * std::ceil(held_rows / static_cast<double>(batch));
   }
   return static_cast<std::uint64_t>(std::ceil(rows * rows / steps_of_rows));
 }

@@ -27,9 +27,9 @@ std::vector<double> values_of_rows(const AppliedModel& applied, const learning::
   std::vector<double> values(rows.size());
   if (rows.labels.empty()) {
     for (std::size_t row = 0; row < rows.size(); ++row) {
-      const learning::Evaluation one =
+      const learning::Evaluation evaluation =
           applied.model.evaluate(applied.shape, applied.parameters, rows.range(row, row + 1), scratch);
-      values[row] = measure == Measure::rmse ? one.squared_error_sum : one.loss_sum;
+      values[row] = measure == Measure::rmse ? evaluation.squared_error_sum : evaluation.loss_sum;
     }
     return values;
   }
@@ -98,9 +98,10 @@ std::vector<TestedModel> test_by_miner(const tasks::LearningTask& task, const ta
   for (std::size_t miner = 0; miner < tested.size(); ++miner) {
     if (test_rows[miner].empty()) continue;
     interruption_point();
-    const learning::HolderScores& own = model.holders[miner];
-    tested[miner] = {.scores = {.accuracy = own.accuracy, .rmse = own.rmse, .loss = own.loss, .auc = own.auc},
-                     .values = values_of_rows(applied, block.gather(data.test(), test_rows[miner]), measure)};
+    const learning::HolderScores& scores = model.holders[miner];
+    tested[miner] = {
+        .scores = {.accuracy = scores.accuracy, .rmse = scores.rmse, .loss = scores.loss, .auc = scores.auc},
+        .values = values_of_rows(applied, block.gather(data.test(), test_rows[miner]), measure)};
   }
   return tested;
 }

@@ -77,8 +77,8 @@ bool MemoryWatch::admits(const std::stop_token& token, double bytes) {
   if (bytes < kLeastMeasuredBytes) return true;
   WatchedProcess& process = watched_process();
   std::unique_lock lock{process.mutex};
-  const auto found =
-      std::ranges::find(process.watches, token, [](const MemoryWatch* one) { return one->source_.get_token(); });
+  const auto found = std::ranges::find(process.watches, token,
+                                       [](const MemoryWatch* candidate) { return candidate->source_.get_token(); });
   MemoryWatch* const watch = found != process.watches.end() ? *found : nullptr;
   lock.unlock();
   if (watch == nullptr || process_has_room_for(bytes)) return true;

@@ -9,15 +9,15 @@
 namespace stakemine::experiment {
 
 inline void prepare_own_work(const ExperimentConfig& config, const protocol::Workload& workload) {
-  const auto* const own = dynamic_cast<const tasks::MergingWorkload*>(&workload);
-  if (own != nullptr && config.runtime.clock == Clock::wall && config.runtime.delay_scale > 0)
-    own->estimate_result_size();
+  const auto* const own_work = dynamic_cast<const tasks::MergingWorkload*>(&workload);
+  if (own_work != nullptr && config.runtime.clock == Clock::wall && config.runtime.delay_scale > 0)
+    own_work->estimate_result_size();
 }
 
 /// Why the user's code has ended the run; empty if it has not. The engine takes that for an interruption.
 [[nodiscard]] inline std::string fault_of_work(const protocol::Workload& workload) {
-  const auto* const own = dynamic_cast<const tasks::MergingWorkload*>(&workload);
-  return own != nullptr ? own->fault() : std::string{};
+  const auto* const own_work = dynamic_cast<const tasks::MergingWorkload*>(&workload);
+  return own_work != nullptr ? own_work->fault() : std::string{};
 }
 
 inline void note_fault_of_work(const protocol::Workload& workload, NetworkRun& run) {
@@ -27,12 +27,12 @@ inline void note_fault_of_work(const protocol::Workload& workload, NetworkRun& r
 }
 
 inline void finish_own_work(protocol::Workload& workload, NetworkRun& run) {
-  auto* const own = dynamic_cast<tasks::MergingWorkload*>(&workload);
-  if (own == nullptr) return;
-  tasks::MergingWorkload::Outcome outcome = own->finish();
+  auto* const own_work = dynamic_cast<tasks::MergingWorkload*>(&workload);
+  if (own_work == nullptr) return;
+  tasks::MergingWorkload::Outcome outcome = own_work->finish();
   run.own_work = outcome.report;
   run.work = std::move(outcome.code);
-  run.results_table = own->results();
+  run.results_table = own_work->results();
   // The overhead of each call takes time, but it is no useful work.
   run.work_flops = outcome.useful_flop.value_or(run.work_flops);
   run.useful_flop = outcome.useful_flop.value_or(run.useful_flop);

@@ -84,15 +84,16 @@ std::optional<std::string> missing_hub_link(const ExperimentConfig& config, cons
   constexpr double kNotableShare = 0.1;
   const auto* const star = config.network.options_as<network::Star::Options>();
   if (config.runtime.clock != Clock::wall || config.runtime.delay_scale == 0 || star == nullptr) return std::nullopt;
-  const bool is_own = leaders_use_own_links(config);
-  const double hub_bps = is_own ? std::ranges::min(std::span{population.bandwidth_bps}.subspan(population.size()))
-                                : std::min(star->hub.from_hub_bps(), star->hub.to_hub_bps());
+  const bool uses_own_links = leaders_use_own_links(config);
+  const double hub_bps = uses_own_links
+                             ? std::ranges::min(std::span{population.bandwidth_bps}.subspan(population.size()))
+                             : std::min(star->hub.from_hub_bps(), star->hub.to_hub_bps());
   const double busy_s = real_time_factor(config) * 8 * run.totals["bytes"].sum.value() / hub_bps;
   if (tree_sum(population.bandwidth_bps) <= hub_bps || busy_s <= kNotableShare * run.totals["virtual_time_s"].last)
     return std::nullopt;
   return fmt::format(
       "the wall clock leaves out {}, which would slow this network down; use the virtual clock to see its effect",
-      is_own ? "the leader's own link" : "the hub's link (/network/hub)");
+      uses_own_links ? "the leader's own link" : "the hub's link (/network/hub)");
 }
 
 void add_wall_warnings(const ExperimentConfig& config, std::uint64_t waits_for_threads, NetworkRun& run) {

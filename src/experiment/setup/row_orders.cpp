@@ -18,10 +18,10 @@ void RowOrders::bring_stake_forward() {
     const auto stakes = group.stake->make();
     KeyedRandom unused{config_.seed, Purpose::stake};
     const std::span<std::uint32_t> rest = order(group.rows).subspan(*group.rows.first_place + group.first_member);
-    std::size_t place = 0;
-    while (place < rest.size() && !counts(stakes->sample(rest[place], unused))) ++place;
-    if (place < count) return;
-    if (place < rest.size() && up_to_stake.empty() && are_drawn(group.rows)) up_to_stake = rest.first(place + 1);
+    std::size_t position = 0;
+    while (position < rest.size() && !counts(stakes->sample(rest[position], unused))) ++position;
+    if (position < count) return;
+    if (position < rest.size() && up_to_stake.empty() && are_drawn(group.rows)) up_to_stake = rest.first(position + 1);
   }
   if (!up_to_stake.empty()) std::rotate(up_to_stake.begin(), up_to_stake.end() - 1, up_to_stake.end());
 }

@@ -20,8 +20,9 @@ std::vector<MinerIndex> miners_that_join(const Network& network) {
   std::iota(miners.begin(), miners.end(), MinerIndex{0});
   FaultyNetwork faults{network.config, *network.model, network.population};
   if (network::Availability* const known = faults.known())
-    std::erase_if(miners,
-                  [&](MinerIndex one) { return known->has_left(one, {}) && known->next_return(one, {}) == kNever; });
+    std::erase_if(miners, [&](MinerIndex miner) {
+      return known->has_left(miner, {}) && known->next_return(miner, {}) == kNever;
+    });
   if (miners.empty()) miners.push_back(0);
   return miners;
 }

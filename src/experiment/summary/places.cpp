@@ -39,14 +39,14 @@ std::vector<PlaceReport> places_of_graph(const network::WholeGraph& graph) {
   return places;
 }
 
-std::vector<LinkReport> links_of_graph(const network::WholeGraph& graph, std::span<const std::uint32_t> place,
+std::vector<LinkReport> links_of_graph(const network::WholeGraph& graph, std::span<const std::uint32_t> place_of_node,
                                        const NetworkRun& run, double run_s) {
   std::vector<LinkReport> links;
   for (const network::GraphLinkConfig& link : graph.options.links)
     links.push_back({link.name, link.from, link.to, link.bandwidth_bps, link.latency_s});
   const auto add = [](std::uint64_t& sum, std::uint64_t bytes) { sum += std::min(bytes, ~sum); };
-  for (std::size_t node = 0; node < place.size(); ++node) {
-    const auto& route = graph.routes[place[node]];
+  for (std::size_t node = 0; node < place_of_node.size(); ++node) {
+    const auto& route = graph.routes[place_of_node[node]];
     if (!route) continue;
     for (const network::GraphStep& step : *route) {
       add(links[step.link].bytes_forward, (step.forward ? run.bytes_to_nodes : run.bytes_from_nodes)[node]);
@@ -94,22 +94,22 @@ void report_places(const Network& network, const NetworkRun& run, RunResult& res
     result.validators[i].name = names[i];
   miners.upload_bps = network.population.upload_bps;
   if (!miners.upload_bps.empty()) miners.upload_bps.resize(miners.size());
-  const std::vector<std::uint32_t> place = places_of_nodes(network);
-  if (place.empty()) return;
+  const std::vector<std::uint32_t> place_of_node = places_of_nodes(network);
+  if (place_of_node.empty()) return;
   miners.place_names = network.model->places();
-  miners.place.assign(place.begin(), place.begin() + std::ssize(miners.group));
+  miners.place.assign(place_of_node.begin(), place_of_node.begin() + std::ssize(miners.group));
   for (std::size_t i = 0; i < result.validators.size(); ++i)
-    result.validators[i].place = miners.place_names[place[miners.size() + i]];
+    result.validators[i].place = miners.place_names[place_of_node[miners.size() + i]];
 
   const auto* const options = network.config.network.options_as<network::Graph::Options>();
   if (options == nullptr || run.bytes_to_nodes.empty()) return;
   const network::WholeGraph graph{*options};
   std::vector<PlaceReport> places = places_of_graph(graph);
   for (std::size_t miner = 0; miner < miners.size(); ++miner) {
-    ++places[place[miner]].miners;
-    miners.path_latency_s.push_back(places[place[miner]].latency_s.value_or(0) + miners.latency_s[miner]);
+    ++places[place_of_node[miner]].miners;
+    miners.path_latency_s.push_back(places[place_of_node[miner]].latency_s.value_or(0) + miners.latency_s[miner]);
   }
-  result.links = links_of_graph(graph, place, run, result.summary.virtual_time_s);
+  result.links = links_of_graph(graph, place_of_node, run, result.summary.virtual_time_s);
   result.summary.graph =
       busiest_part(miners.place_names[network::hub_node(graph.options)], std::move(places), result.links);
 }

@@ -134,10 +134,10 @@ class ResultWarnings {
   void check_rare_classes(const std::vector<learning::ClassScores>& classes, const learning::TestRows& rows) {
     constexpr std::uint64_t kFewestRows = 10;
     const learning::ClassScores* worst = nullptr;
-    for (const learning::ClassScores& one : classes)
-      if (one.rows >= kFewestRows && 2 * one.rows * classes.size() < rows.count &&
-          one.figures.sensitivity < (worst != nullptr ? worst->figures.sensitivity : 0.5))
-        worst = &one;
+    for (const learning::ClassScores& scores : classes)
+      if (scores.rows >= kFewestRows && 2 * scores.rows * classes.size() < rows.count &&
+          scores.figures.sensitivity < (worst != nullptr ? worst->figures.sensitivity : 0.5))
+        worst = &scores;
     if (worst != nullptr)
       warn_of(
           "rare_class",

@@ -65,7 +65,8 @@ std::string miners_in_step(const Network& network, const NetworkRun& run, const 
   if (!may_stay_in_step(network.config) || !shares_a_link(result.summary) || (jitter_s && !jitter_s->is_constant()))
     return {};
   const auto is_common = [&](const std::vector<double>& column) {
-    return std::all_of(column.begin(), column.begin() + miners.size(), [&](double one) { return one == column[0]; });
+    return std::all_of(column.begin(), column.begin() + miners.size(),
+                       [&](double value) { return value == column[0]; });
   };
   if (!is_common(miners.speed_flops) || !is_common(miners.bandwidth_bps)) return {};
   // Every synchronous round begins in step, also with real miners.

@@ -77,7 +77,7 @@ class TypicalRound {
   [[nodiscard]] double time_s(const network::TcpConfig* tcp, double rest_s) const {
     if (network_.config.exchange.is_tree()) return through_tree_s(tcp, rest_s);
     std::vector<double> pause_s = compute_s_;
-    for (double& one_s : pause_s) one_s += rest_s;
+    for (double& miner_pause_s : pause_s) miner_pause_s += rest_s;
     const network::TcpConnections connections{.config = tcp, .pause_s = pause_s, .usual_bytes = usual_bytes_};
     const ExperimentConfig& config = network_.config;
     const double whole_s =

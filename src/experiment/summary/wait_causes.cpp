@@ -168,9 +168,9 @@ class WaitCauses {
       return 2 * latency_s[index] + message_bits_ / miners_.bandwidth_bps[index] + message_bits_ / upload_bps[index];
     };
     const double waited_s = miner.time_s / miner.rounds;
-    const double own_s = round_trip_s(miner.key), mean_s = mean_of_miners(round_trip_s);
+    const double miner_s = round_trip_s(miner.key), mean_s = mean_of_miners(round_trip_s);
     const bool is_ring = network_.config.exchange.is_direct();  // Each of its steps waits for the slowest link.
-    const double on_mean_link_s = is_ring ? waited_s * mean_s / own_s : waited_s - own_s + mean_s;
+    const double on_mean_link_s = is_ring ? waited_s * mean_s / miner_s : waited_s - miner_s + mean_s;
     const bool is_slow =
         network_.config.runtime.clock == Clock::simulated && waited_s >= kUnusualMiner * on_mean_link_s;
     if (is_slow) cause.name = "slow_link";
@@ -187,27 +187,27 @@ class WaitCauses {
 
 SlowestRound report_slowest_round(const WaitTotals& totals, double run_s, const WaitCauses& causes) {
   constexpr double kRoundingS = 1e-9;
-  WaitTotals own;
-  own.add(totals.slowest, totals.slowest_s);
+  WaitTotals of_round;
+  of_round.add(totals.slowest, totals.slowest_s);
   SlowestRound slowest{.round = totals.slowest_round,
                        .has_miner = totals.slowest.miner.has_value(),
                        .miner = totals.slowest.miner.value_or(0),
-                       .times_s = own.times_s,
-                       .fetch_s = own.fetch_s,
-                       .exchange_s = own.exchange_s};
+                       .times_s = of_round.times_s,
+                       .fetch_s = of_round.fetch_s,
+                       .exchange_s = of_round.exchange_s};
   if (totals.rounds == 1) return slowest;
   const auto others = static_cast<double>(totals.rounds - 1);
   slowest.others_s = std::max(0.0, run_s - totals.slowest_s) / others;
   std::optional<WaitSource> most;
   double most_s = kRoundingS;
-  for (std::size_t index = 0; index < own.sources.size(); ++index) {
+  for (std::size_t index = 0; index < of_round.sources.size(); ++index) {
     const auto source = static_cast<WaitSource>(index);
-    const double excess_s = own[source].time_s - (totals[source].time_s - own[source].time_s) / others;
+    const double excess_s = of_round[source].time_s - (totals[source].time_s - of_round[source].time_s) / others;
     if (excess_s <= most_s) continue;
     most = source;
     most_s = excess_s;
   }
-  if (most) slowest.cause = causes.of(own, *most);
+  if (most) slowest.cause = causes.of(of_round, *most);
   return slowest;
 }
 

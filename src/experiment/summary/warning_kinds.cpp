@@ -182,9 +182,9 @@ void add_warning(Summary& summary, std::string_view kind, std::string text) {
 }
 
 void prepend_warnings(Summary& summary, const Warnings& warnings) {
-  for (std::ptrdiff_t place = 0; const RunNote& note : warnings) {
-    summary.warnings.insert(summary.warnings.begin() + place, note.text);
-    summary.warning_kinds.insert(summary.warning_kinds.begin() + place++, note.kind);
+  for (std::ptrdiff_t position = 0; const RunNote& note : warnings) {
+    summary.warnings.insert(summary.warnings.begin() + position, note.text);
+    summary.warning_kinds.insert(summary.warning_kinds.begin() + position++, note.kind);
   }
 }
 

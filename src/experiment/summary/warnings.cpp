@@ -46,7 +46,8 @@ std::string unused_trace(const config::Choice<network::OutageProcess>& process, 
   if (options == nullptr) return {};
   const network::TraceOutages trace{*options};
   const std::vector<network::Outage>& all = trace.outages();
-  const auto used = std::ranges::count_if(all, [&](const network::Outage& one) { return seconds(one.from) <= end_s; });
+  const auto used =
+      std::ranges::count_if(all, [&](const network::Outage& outage) { return seconds(outage.from) <= end_s; });
   if (used == 0 || 2 * used >= std::ssize(all)) return {};
   return fmt::format(
       "the run ends at {:.4g} s, after only {} of the trace's {} outages; to see them all, set more /rounds", end_s,
@@ -204,9 +205,9 @@ bool may_overfill_buffers(const ExperimentConfig& config, const NetworkRun& run,
   if (!config.protocol.is_asynchronous()) return false;
   const auto buffer = static_cast<double>(config.protocol.asynchronous.value_or(protocol::AsynchronousConfig{}).buffer);
   double heaviest = 0, total = 0;
-  for (const protocol::ShardRange& own : workload.shards_of_miners()) {
-    if (own.count == 0) continue;
-    const double weight = run.weighting == aggregation::WeightSource::equal ? 1 : workload.samples(own);
+  for (const protocol::ShardRange& shards : workload.shards_of_miners()) {
+    if (shards.count == 0) continue;
+    const double weight = run.weighting == aggregation::WeightSource::equal ? 1 : workload.samples(shards);
     heaviest = std::max(heaviest, weight);
     total += weight;
   }

@@ -10,10 +10,10 @@
 namespace stakemine::experiment {
 namespace {
 
-protocol::WaitPart both_transfers(const protocol::WaitPart& one, const protocol::WaitPart& other) {
-  protocol::WaitPart both = one.miner_s > other.miner_s ? one : other;
-  both.time_s = one.time_s + other.time_s;
-  if (one.miner == other.miner) both.miner_s = one.miner_s + other.miner_s;
+protocol::WaitPart both_transfers(const protocol::WaitPart& first, const protocol::WaitPart& second) {
+  protocol::WaitPart both = first.miner_s > second.miner_s ? first : second;
+  both.time_s = first.time_s + second.time_s;
+  if (first.miner == second.miner) both.miner_s = first.miner_s + second.miner_s;
   return both;
 }
 
@@ -46,10 +46,10 @@ void WaitTotals::add(const protocol::RoundWaits& waits, double duration_s) {
   count(WaitSource::computing, waits[WaitKind::compute]);
   // Chunks that share only their miner's own link wait for that miner.
   const std::optional<MinerIndex> owner = protocol::owner_of_link(waits.link);
-  const double own_s = owner ? shared_s : 0;
-  const bool is_of_last = own_s > 0 && owner == waits.miner;
+  const double own_link_s = owner ? shared_s : 0;
+  const bool is_of_last = own_link_s > 0 && owner == waits.miner;
   const protocol::WaitPart alone = both_transfers(waits[WaitKind::download], waits[WaitKind::upload]);
-  count(WaitSource::messages, both_transfers({own_s, waits.miner, is_of_last ? own_s : 0}, alone));
+  count(WaitSource::messages, both_transfers({own_link_s, waits.miner, is_of_last ? own_link_s : 0}, alone));
   count(waits[WaitKind::paused].miner ? WaitSource::pause : WaitSource::server_pause, waits[WaitKind::paused]);
   const WaitSource failure = waits[WaitKind::timeout].miner ? WaitSource::crash : WaitSource::server_failure;
   if (waits.cut) {
@@ -59,7 +59,7 @@ void WaitTotals::add(const protocol::RoundWaits& waits, double duration_s) {
     count(waits.missing == protocol::WorkOutcome::down ? failure : WaitSource::loss, waits[WaitKind::timeout]);
   }
   // No miner is the cause of the rest.
-  count(WaitSource::shared_link, {shared_s - own_s});
+  count(WaitSource::shared_link, {shared_s - own_link_s});
   count(WaitSource::queue, {waits[WaitKind::queue].time_s - waits.absent_s});
   count(WaitSource::absence, {waits.absent_s});
   count(WaitSource::coordinator, {waits[WaitKind::coordinator].time_s});
@@ -80,11 +80,11 @@ WaitTotals WaitTotals::in_proportions_of(WaitTotals assignments) const {
   };
   const auto sum_s = [](const WaitTimes& times) { return std::accumulate(times.begin(), times.end(), 0.0); };
   // The last miner of a round waits for its votes and audits, and so does each update that arrives meanwhile.
-  const double votes_s = (*this)[WaitSource::votes].time_s, own_s = (*this)[WaitSource::coordinator].time_s;
+  const double votes_s = (*this)[WaitSource::votes].time_s, coordinator_s = (*this)[WaitSource::coordinator].time_s;
   const double held_s = assignments[WaitSource::coordinator].time_s;
-  const double held_by_votes_s = votes_s > 0 ? held_s * (votes_s / (votes_s + own_s)) : 0;
+  const double held_by_votes_s = votes_s > 0 ? held_s * (votes_s / (votes_s + coordinator_s)) : 0;
   add_time(assignments, WaitSource::votes, WaitKind::votes, votes_s + held_by_votes_s);
-  add_time(assignments, WaitSource::coordinator, WaitKind::coordinator, own_s - held_by_votes_s);
+  add_time(assignments, WaitSource::coordinator, WaitKind::coordinator, coordinator_s - held_by_votes_s);
   if (sum_s(assignments.times_s) <= 0) return *this;
 
   const double absent_s = (*this)[WaitSource::absence].time_s;

@@ -26,7 +26,7 @@ class LongestWaits {
  public:
   struct Entry {
     Key key{};
-    double inherited_s = 0;  ///< of the keys that had this place before
+    double inherited_s = 0;  ///< of the keys that had this entry before
     double time_s = 0, work_flop = 0, rounds = 0;
     double straggling_s = 0;  ///< the part of `time_s` in rounds whose straggler it was
 
@@ -37,7 +37,8 @@ class LongestWaits {
     auto entry = std::ranges::find(entries_, key, &Entry::key);
     if (entry == entries_.end()) {
       if (entries_.size() < kPlaces) entries_.emplace_back();
-      entry = std::ranges::min_element(entries_, {}, [](const Entry& one) { return one.inherited_s + one.time_s; });
+      entry = std::ranges::min_element(entries_, {},
+                                       [](const Entry& candidate) { return candidate.inherited_s + candidate.time_s; });
       *entry = {.key = key, .inherited_s = entry->inherited_s + entry->time_s};
     }
     entry->time_s += time_s;
@@ -50,7 +51,8 @@ class LongestWaits {
   }
   /// The entry with more than half of this time; null if there is none.
   [[nodiscard]] const Entry* with_most_of(double total_s) const {
-    const auto entry = std::ranges::find_if(entries_, [&](const Entry& one) { return 2 * one.time_s > total_s; });
+    const auto entry =
+        std::ranges::find_if(entries_, [&](const Entry& candidate) { return 2 * candidate.time_s > total_s; });
     return entry == entries_.end() ? nullptr : &*entry;
   }
   /// The entry with the most time; null if there is none.
