@@ -66,12 +66,13 @@ class Certification {
     std::vector<Candidate*> open;
     for (Candidate& candidate : best_) open.push_back(&candidate);
     if (task_.goal == SearchGoal::any_gain) {
-      const auto leader = std::ranges::max_element(open, {}, [](const Candidate* one) { return gain_of(*one); });
+      const auto leader =
+          std::ranges::max_element(open, {}, [](const Candidate* candidate) { return gain_of(*candidate); });
       Candidate* const first = *leader;
       open.erase(leader);
       measure_all({first}, precision_of(best_.size(), task_.most_pairs), {});
       if (is_profitable(*first)) return choose_members_that_gain_more({*first});
-      std::erase_if(open, [](const Candidate* one) { return clearly_loses(*one); });
+      std::erase_if(open, [](const Candidate* candidate) { return clearly_loses(*candidate); });
     }
     measure_all(open, precision_of(best_.size(), task_.most_pairs), task_.found_so_far);
     std::vector<Candidate> chosen = choose_members_that_gain_more(best_);
@@ -121,7 +122,7 @@ class Certification {
     std::vector<Candidate*> ranked, promising;
     for (Candidate& candidate : members.candidates)
       if (is_profitable(candidate) || is_undecided(candidate)) ranked.push_back(&candidate);
-    std::ranges::stable_sort(ranked, std::greater<>{}, [](const Candidate* one) { return gain_of(*one); });
+    std::ranges::stable_sort(ranked, std::greater<>{}, [](const Candidate* candidate) { return gain_of(*candidate); });
     const std::size_t quarter = members.each.size() / 4 + 1;
     for (std::size_t i = 0; i < ranked.size(); ++i)
       if (i < quarter || is_profitable(*ranked[i]) || members.each.size() <= kMostNamedMembers)

@@ -101,7 +101,8 @@ std::optional<Deviators> difference_of(const ExperimentConfig& config, std::stri
 }
 
 // Draws one member, half of the time in proportion to stake.
-ChosenMembers choose_one(std::span<const std::uint64_t> members, std::span<const double> stakes, KeyedRandom random) {
+ChosenMembers choose_member(std::span<const std::uint64_t> members, std::span<const double> stakes,
+                            KeyedRandom random) {
   const double total = sum_of(stakes, members);
   std::uint64_t chosen = members[random.below(members.size())];
   if (total <= 0) return {{chosen}};
@@ -143,8 +144,9 @@ void put_in_order(std::vector<std::uint64_t>& members, Deviators who, const Owne
 
 std::uint64_t owners_of(const ExperimentConfig& config, std::string_view group) {
   std::uint64_t count = 0;
-  for (const experiment::MinerGroup& one : config.miners) count += one.name == group ? *one.count : 0;
-  for (const experiment::ValidatorGroupConfig& one : config.validators) count += one.name == group ? one.count : 0;
+  for (const experiment::MinerGroup& miners : config.miners) count += miners.name == group ? *miners.count : 0;
+  for (const experiment::ValidatorGroupConfig& validators : config.validators)
+    count += validators.name == group ? validators.count : 0;
   return count;
 }
 
@@ -155,9 +157,9 @@ std::uint64_t identities_of(const Deviation& deviation) {
 }
 
 bool stakes_differ(const ExperimentConfig& config, std::string_view group) {
-  const auto differs = [&](const auto& one) {
-    const MaybeQuantity stake = one.stake;
-    return one.name == group && stake && !stake->is_constant();
+  const auto differs = [&](const auto& candidate) {
+    const MaybeQuantity stake = candidate.stake;
+    return candidate.name == group && stake && !stake->is_constant();
   };
   return std::ranges::any_of(config.miners, differs) || std::ranges::any_of(config.validators, differs);
 }
@@ -190,10 +192,10 @@ std::optional<Deviation> for_smallest_miner(const ExperimentConfig& config, cons
 std::vector<Deviation> extreme_members(const ExperimentConfig& config, const std::string& group, std::uint64_t seed,
                                        std::uint64_t other_seed) {
   constexpr std::uint64_t kPartsOfLargeGroup = 100;  // Several of its members deviate in one run.
-  Deviation one;
-  one.group = group;
+  Deviation deviation;
+  deviation.group = group;
   std::vector<Deviation> extremes;
-  if (auto smallest = for_smallest_miner(config, one)) extremes.push_back(std::move(*smallest));
+  if (auto smallest = for_smallest_miner(config, deviation)) extremes.push_back(std::move(*smallest));
   const protocol::Population population = population_under(config, seed);
   const protocol::Population redrawn = population_under(config, other_seed);
   for (const MemberProperty& property : kMemberProperties) {
@@ -201,14 +203,14 @@ std::vector<Deviation> extreme_members(const ExperimentConfig& config, const std
     if (std::ranges::adjacent_find(values, std::not_equal_to<>{}) == values.end()) continue;
     const bool keeps_numbers =
         values.size() <= kMostSingleMembers && values == mean_by_owner(config, group, redrawn.*property.column);
-    one.who = keeps_numbers ? Deviators::listed : Deviators::by_property;
-    one.property = &property;
-    one.span = is_large(config, group) ? values.size() / kPartsOfLargeGroup : 1;
+    deviation.who = keeps_numbers ? Deviators::listed : Deviators::by_property;
+    deviation.property = &property;
+    deviation.span = is_large(config, group) ? values.size() / kPartsOfLargeGroup : 1;
     const auto [least, most] = std::ranges::minmax_element(values);
     for (const auto end : {most, least}) {
-      const std::uint64_t rank = end == most ? 0 : values.size() - one.span;
-      one.place = keeps_numbers ? static_cast<std::uint64_t>(end - values.begin()) : rank;
-      if (std::ranges::count(extremes, member_name(one), member_name) == 0) extremes.push_back(one);
+      const std::uint64_t rank = end == most ? 0 : values.size() - deviation.span;
+      deviation.place = keeps_numbers ? static_cast<std::uint64_t>(end - values.begin()) : rank;
+      if (std::ranges::count(extremes, member_name(deviation), member_name) == 0) extremes.push_back(deviation);
     }
   }
   return extremes;
@@ -224,14 +226,14 @@ std::vector<Deviation> members_by_region(const ExperimentConfig& config, const s
   if (owners.size() < 2) return {};
   std::vector<Deviation> each;
   std::map<std::string, double> mean_profit;
-  Deviation one;
-  one.who = Deviators::by_property;
+  Deviation deviation;
+  deviation.who = Deviators::by_property;
   for (const auto& [region, members] : owners) {
-    one.region = names[static_cast<std::size_t>(region)];
-    one.span = members.size();
-    mean_profit[one.region] = sum_of(profits, members) / static_cast<double>(members.size());
-    each.push_back(one);
-    one.place += one.span;
+    deviation.region = names[static_cast<std::size_t>(region)];
+    deviation.span = members.size();
+    mean_profit[deviation.region] = sum_of(profits, members) / static_cast<double>(members.size());
+    each.push_back(deviation);
+    deviation.place += deviation.span;
   }
   std::ranges::stable_sort(each, {}, [&](const Deviation& members) { return mean_profit.at(members.region); });
   if (std::ssize(each) > 2 * kAtEachEnd) each.erase(each.begin() + kAtEachEnd, each.end() - kAtEachEnd);
@@ -270,7 +272,7 @@ ChosenMembers choose_members(const Deviation& deviation, std::uint64_t count, co
     members.resize(deviation.span);
   }
   if (!taken.empty()) std::erase_if(members, [&](std::uint64_t member) { return taken.contains(member); });
-  if (deviation.who == Deviators::random && count == 1) return choose_one(members, owners.stake, random);
+  if (deviation.who == Deviators::random && count == 1) return choose_member(members, owners.stake, random);
   const std::size_t chosen = std::min<std::size_t>(count, members.size());
   if (deviation.who == Deviators::random || deviation.has_place())
     for (std::size_t i = 0; i < chosen; ++i) std::swap(members[i], members[i + random.below(members.size() - i)]);

@@ -54,13 +54,13 @@ std::optional<config::Value> wider_end(const config::AxisConfig& rule, const exp
 
 std::optional<std::vector<config::AxisPoint>> beyond_end(const Option& option, std::vector<config::AxisPoint> points,
                                                          std::size_t axis) {
-  const config::AxisPoint& own = points[axis];
-  if ((!option.is_built_in && axis + option.varied_axes < points.size()) || !own.number) return std::nullopt;
+  const config::AxisPoint& point = points[axis];
+  if ((!option.is_built_in && axis + option.varied_axes < points.size()) || !point.number) return std::nullopt;
   const std::vector<config::AxisPoint> range = config::make_axis(option.change.axes[axis], "").points;
   const auto [least, most] = std::ranges::minmax_element(range, {}, &config::AxisPoint::number);
-  if (range.size() < 2 || (own.number > least->number && own.number < most->number)) return std::nullopt;
+  if (range.size() < 2 || (point.number > least->number && point.number < most->number)) return std::nullopt;
   const std::optional<config::Value> next =
-      own.number >= most->number ? value_above(own.changes.front()) : value_below(own.changes.front());
+      point.number >= most->number ? value_above(point.changes.front()) : value_below(point.changes.front());
   if (!next) return std::nullopt;
   config::AxisConfig single;
   single.pointer = option.change.axes[axis].pointer;

@@ -105,10 +105,10 @@ RepairSearch::RepairSearch(Study& study, config::AxisConfig rule, std::vector<co
   for (const experiment::MinerGroup& group : study.rules.miners) {
     // The first built-in behaviours save the most work.
     const Candidate* first = nullptr;
-    for (const Candidate& one : profitable_)
-      if (one.deviation.group == group.name && changes_behavior(one) && !one.deviation.attacks &&
-          (first == nullptr || one.option < first->option))
-        first = &one;
+    for (const Candidate& candidate : profitable_)
+      if (candidate.deviation.group == group.name && changes_behavior(candidate) && !candidate.deviation.attacks &&
+          (first == nullptr || candidate.option < first->option))
+        first = &candidate;
     if (first != nullptr) behaviors_.push_back(*first);
   }
 }
@@ -146,7 +146,9 @@ void RepairSearch::bisect_against_all() {
 bool RepairSearch::lets_the_network_run(const Value& value) {
   const auto setting = setting_at(value);
   if (setting == nullptr || !costs_of(*setting)) return false;
-  const auto pays_miners = [&](const Setting& one) { return study_.runs.pays_miners(one, kFirstCertifyingSeed); };
+  const auto pays_miners = [&](const Setting& candidate) {
+    return study_.runs.pays_miners(candidate, kFirstCertifyingSeed);
+  };
   return study_.runs.early_end(*setting, kFirstCertifyingSeed).empty() &&
          (pays_miners(*setting) || !pays_miners(*study_.honest));
 }
@@ -168,7 +170,7 @@ Verdict RepairSearch::accept_if_enough(const Value& value) {
       continue;
     }
     const Verdict verdict =
-        is_profitable(candidate) ? Verdict::profitable : judge_one(candidate, setting, tolerance, Step::decision);
+        is_profitable(candidate) ? Verdict::profitable : judge_candidate(candidate, setting, tolerance, Step::decision);
     if (verdict == Verdict::not_profitable) continue;
     profitable_.insert(profitable_.begin(), std::move(candidate));
     return verdict;
@@ -196,7 +198,8 @@ bool RepairSearch::smallest_miner_gains(const std::shared_ptr<const Setting>& se
     const std::optional<Deviation> smallest = for_smallest_miner(study_.rules, candidate.deviation);
     if (!smallest) continue;
     candidate.deviation = *smallest;
-    if (judge_one(candidate, setting, study_.rules.game.tolerance, Step::decision) != Verdict::profitable) continue;
+    if (judge_candidate(candidate, setting, study_.rules.game.tolerance, Step::decision) != Verdict::profitable)
+      continue;
     profitable_.insert(profitable_.begin(), std::move(candidate));
     return true;
   }
@@ -211,15 +214,16 @@ bool RepairSearch::many_identities_gain(const std::shared_ptr<const Setting>& se
     return false;
   std::vector<Candidate> many;
   for (const Candidate& known : behaviors_)
-    for (Candidate& one : with_most_identities(rules, known))
-      if (const auto deviation = under_rules(one, setting)) many.emplace_back(std::move(one)).deviation = *deviation;
-  for (Candidate& one : many) {
-    extend(study_.runs, std::array{&one}, kFirstPairs, rules.game.tolerance);
-    log_search(one, tried_);
+    for (Candidate& candidate : with_most_identities(rules, known))
+      if (const auto deviation = under_rules(candidate, setting))
+        many.emplace_back(std::move(candidate)).deviation = *deviation;
+  for (Candidate& candidate : many) {
+    extend(study_.runs, std::array{&candidate}, kFirstPairs, rules.game.tolerance);
+    log_search(candidate, tried_);
   }
   const auto best = std::ranges::max_element(many, {}, gain_of);
   if (best == many.end() || gain_of(*best) <= rules.game.tolerance ||
-      judge_one(*best, setting, rules.game.tolerance, Step::decision) != Verdict::profitable)
+      judge_candidate(*best, setting, rules.game.tolerance, Step::decision) != Verdict::profitable)
     return false;
   profitable_.insert(profitable_.begin(), std::move(*best));
   return true;
@@ -308,8 +312,8 @@ std::optional<RuleCosts> RepairSearch::costs_of(const Setting& setting, std::uin
 }
 
 // A strategy that the rules make impossible is not profitable.
-Verdict RepairSearch::judge_one(const Candidate& candidate, const std::shared_ptr<const Setting>& setting,
-                                double tolerance, Step step) {
+Verdict RepairSearch::judge_candidate(const Candidate& candidate, const std::shared_ptr<const Setting>& setting,
+                                      double tolerance, Step step) {
   const std::string key = verdict_key(candidate, *setting, tolerance);
   if (const auto known = study_.verdicts.find(key); known != study_.verdicts.end()) return known->second;
   const auto deviation = under_rules(candidate, setting);
@@ -343,7 +347,7 @@ Verdict RepairSearch::judge_known(const Value& value, Step step) {
   std::size_t count = step == Step::bisection ? kTestedStrategies : profitable_.size();
   Verdict worst = Verdict::not_profitable;
   for (auto candidate = profitable_.begin(); candidate != profitable_.end() && count > 0; ++candidate, --count) {
-    const Verdict verdict = judge_one(*candidate, setting, tolerance, step);
+    const Verdict verdict = judge_candidate(*candidate, setting, tolerance, step);
     if (verdict == Verdict::not_profitable || verdict == worst) continue;
     worst = verdict;
     std::rotate(profitable_.begin(), candidate, candidate + 1);

@@ -67,8 +67,9 @@ class RepairSearch {
                                                      const std::shared_ptr<const Setting>& setting) const;
   [[nodiscard]] std::optional<RuleCosts> costs_of(const Setting& setting, std::uint64_t seeds = kSeedsOfMeans);
   [[nodiscard]] bool is_known_to_lose(const Candidate& candidate, const Setting& setting) const;
-  [[nodiscard]] statistics::Verdict judge_one(const Candidate& candidate, const std::shared_ptr<const Setting>& setting,
-                                              double tolerance, Step step);
+  [[nodiscard]] statistics::Verdict judge_candidate(const Candidate& candidate,
+                                                    const std::shared_ptr<const Setting>& setting, double tolerance,
+                                                    Step step);
   [[nodiscard]] statistics::Verdict judge_known(const config::Value& value, Step step);
   [[nodiscard]] std::vector<Option> options_in(const Setting& setting);
   /// Returns the best strategies under these rules, those that gain most first.

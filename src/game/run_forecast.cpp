@@ -19,8 +19,8 @@ RunForecast::RunForecast(const Study& study)
 
 void RunForecast::learn(std::span<const Candidate> best) {
   if (std::ranges::any_of(best, is_profitable)) is_exploitable_ = true;
-  coalitions_ = static_cast<double>(
-      std::ranges::count_if(best, [](const Candidate& one) { return changes_behavior(one) && !is_profitable(one); }));
+  coalitions_ = static_cast<double>(std::ranges::count_if(
+      best, [](const Candidate& candidate) { return changes_behavior(candidate) && !is_profitable(candidate); }));
 }
 
 void RunForecast::begin(Part part, std::uint64_t runs) {

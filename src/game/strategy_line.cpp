@@ -11,11 +11,12 @@ namespace stakemine::game {
 
 StrategyLine::StrategyLine(const Study& study, const Candidate& example, std::size_t parameter, config::AxisConfig axis)
     : rules_(&study.rules), example_(example), parameter_(parameter), axis_(std::move(axis)) {
-  if (example.changes.size() == 1) own_ = own_number(study.rules, example.deviation.group, axis_.pointer);
+  if (example.changes.size() == 1) configured_value_ = own_number(study.rules, example.deviation.group, axis_.pointer);
 }
 
 std::optional<StrategyLine> StrategyLine::through(const Study& study, std::span<const Candidate> strategies) {
-  const auto example = std::ranges::find_if(strategies, [](const Candidate& one) { return !one.axes.empty(); });
+  const auto example =
+      std::ranges::find_if(strategies, [](const Candidate& candidate) { return !candidate.axes.empty(); });
   if (example == strategies.end()) return std::nullopt;
   const auto& axes = example->axes;
   const auto& parameters = example->deviation.strategy.parameters;
@@ -23,14 +24,16 @@ std::optional<StrategyLine> StrategyLine::through(const Study& study, std::span<
     const auto axis = std::ranges::find(axes, parameters[parameter].first, &config::AxisConfig::pointer);
     if (axis == axes.end()) continue;
     StrategyLine line{study, *example, parameter, *axis};
-    const auto is_on_line = [&](const Candidate& one) { return line.value_of(one.deviation.strategy).has_value(); };
+    const auto is_on_line = [&](const Candidate& candidate) {
+      return line.value_of(candidate.deviation.strategy).has_value();
+    };
     if (std::ranges::all_of(strategies, is_on_line)) return line;
   }
   return std::nullopt;
 }
 
 std::optional<config::Value> StrategyLine::value_of(const StrategyReport& strategy) const {
-  if (strategy == StrategyReport{}) return own_;
+  if (strategy == StrategyReport{}) return configured_value_;
   StrategyReport moved = example_.deviation.strategy;
   if (strategy.parameters.size() != moved.parameters.size()) return std::nullopt;
   const config::Value& value = strategy.parameters[parameter_].second;
@@ -60,7 +63,7 @@ std::optional<config::Value> StrategyLine::between(const config::Value& low, con
 Played StrategyLine::at(const config::Value& value) const {
   Played played;
   std::vector<config::Override> changes;
-  if (!own_ || own_->number() != value.number()) {
+  if (!configured_value_ || configured_value_->number() != value.number()) {
     played.parts = example_.parts;
     for (StrategyPart& part : played.parts) {
       for (auto& [pointer, parameter] : part.strategy.parameters)

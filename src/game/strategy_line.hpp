@@ -39,7 +39,7 @@ class StrategyLine {
   Candidate example_;
   std::size_t parameter_;  // index of the number among the parameters
   config::AxisConfig axis_;
-  std::optional<config::Value> own_;
+  std::optional<config::Value> configured_value_;
 };
 
 }  // namespace stakemine::game

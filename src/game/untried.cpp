@@ -27,10 +27,10 @@ std::string behavior_after(const std::vector<config::Override>& changes) {
 
 // Whether a deviation of the config sets the field or the behaviour after which a built-in one is named. A field counts
 // only with the built-in one's behaviour: many free riders say nothing about many honest identities.
-bool covers(const experiment::DeviationConfig& own, const experiment::DeviationConfig& built_in) {
+bool covers(const experiment::DeviationConfig& configured, const experiment::DeviationConfig& built_in) {
   const auto sets_field = [&](const config::Override& change) { return change.path.front() == built_in.name; };
-  return own.group == built_in.group && std::ranges::any_of(grid_of(own, ""), [&](const auto& points) {
-           const std::vector<config::Override> changes = changes_at(own, points);
+  return configured.group == built_in.group && std::ranges::any_of(grid_of(configured, ""), [&](const auto& points) {
+           const std::vector<config::Override> changes = changes_at(configured, points);
            const std::string behavior = behavior_after(changes);
            return behavior == built_in.name ||
                   (behavior == behavior_after(built_in.set.list) && std::ranges::any_of(changes, sets_field));
@@ -41,7 +41,8 @@ void add_built_in(const experiment::ExperimentConfig& config, std::vector<Untrie
   experiment::ExperimentConfig without = config;
   without.game.deviations.clear();
   for (const Option& option : options_of(without))
-    if (std::ranges::none_of(config.game.deviations, [&](const auto& own) { return covers(own, option.change); }))
+    if (std::ranges::none_of(config.game.deviations,
+                             [&](const auto& configured) { return covers(configured, option.change); }))
       untried.push_back({option.change.group, option.change.name, "/game/deviations lists others"});
 }
 
