@@ -99,14 +99,14 @@ bool tells_one_class(std::span<const ValueAndLabel> sorted, FieldKind kind, doub
   }
   if (rows_of_class.size() < 3) return false;
   const auto all = static_cast<double>(sorted.size());
-  return std::ranges::any_of(rows_of_class, [&](const auto& one) {
+  return std::ranges::any_of(rows_of_class, [&](const auto& class_rows) {
     constexpr double kLeastRows = 10;
     std::vector<ValueAndLabel> against_rest;
-    for (const auto& [value, label] : sorted) against_rest.emplace_back(value, label == one.first ? 1 : 0);
+    for (const auto& [value, label] : sorted) against_rest.emplace_back(value, label == class_rows.first ? 1 : 0);
     std::ranges::sort(against_rest);
-    const double share = one.second / all;
+    const double share = class_rows.second / all;
     const LabelShares shares{.classes = 2,
-                             .minority = std::min(one.second, all - one.second),
+                             .minority = std::min(class_rows.second, all - class_rows.second),
                              .alike = share * share + (1 - share) * (1 - share)};
     return shares.minority >= kLeastRows &&
            leak_of_classes(against_rest, kind, shares, columns) == Leak::Kind::by_value;

@@ -163,8 +163,8 @@ std::vector<std::size_t> describing_columns(const CsvProfile& profile) {
 }
 
 // The guess if no name speaks for a column of classes, and the last column has none.
-std::size_t label_by_place(const CsvProfile& profile, std::span<const LabelCandidate> candidates,
-                           std::span<const std::size_t> describing) {
+std::size_t label_by_position(const CsvProfile& profile, std::span<const LabelCandidate> candidates,
+                              std::span<const std::size_t> describing) {
   std::optional<std::size_t> last_pair, last_likely;
   for (const LabelCandidate& candidate : candidates) {
     if (candidate.is_unlikely) continue;
@@ -222,7 +222,7 @@ bool is_fate_of_pair(const LabelCandidate& candidate) {
   return candidate.has_two_classes && !candidate.mentions_any(kFeatureParts);
 }
 
-// Uses weaker hints than a label's usual name: parts of names, and the last place.
+// Uses weaker hints than a label's usual name: parts of names, and the last position.
 // \param last is the last describing column if that is a likely label, and null otherwise.
 std::optional<std::size_t> label_by_weak_hints(const CsvProfile& profile, std::span<const LabelCandidate> candidates,
                                                const LabelCandidate* last) {
@@ -318,7 +318,7 @@ std::optional<std::size_t> guess_label(const CsvProfile& profile) {
   if (is_last && last->has_two_classes) return last->column;
   if (diagnosis) return diagnosis;
   if (const auto column = label_by_weak_hints(profile, candidates, is_last ? &*last : nullptr)) return column;
-  return label_by_place(profile, candidates, describing);
+  return label_by_position(profile, candidates, describing);
 }
 
 bool has_name_of_label(const ColumnProfile& column) {

@@ -33,10 +33,10 @@ std::vector<std::string> paths_of_files(const FilesOptions& options) {
 
 // The options of one file, for which no column is to be ignored yet.
 CsvSource::Options options_of_file(const FilesOptions& options, const config::InputFile& file) {
-  CsvSource::Options own = static_cast<const CsvSource::Options&>(options);
-  own.path = file;
-  own.ignore.clear();
-  return own;
+  CsvSource::Options file_options = static_cast<const CsvSource::Options&>(options);
+  file_options.path = file;
+  file_options.ignore.clear();
+  return file_options;
 }
 
 // Every column to ignore must be in some file, so that a misspelled name is found.
@@ -175,15 +175,15 @@ CsvTable read_tables(const FilesOptions& options, const DataRequest& request,
   CsvTable all;
   std::vector<FileTraits> traits;
   for (std::size_t file = 0; file < paths.size(); ++file) {
-    CsvSource::Options own = options_of_file(options, options.paths[file]);
+    CsvSource::Options file_options = options_of_file(options, options.paths[file]);
     config::TableReader reader =
-        open_table(own, {.memory_bytes = request.memory_limit_bytes.value_or(usable_memory_bytes())});
+        open_table(file_options, {.memory_bytes = request.memory_limit_bytes.value_or(usable_memory_bytes())});
     for (const std::string& name : options.ignore)
-      if (reader.find_column(name)) own.ignore.push_back(name);
-    CsvColumns columns = find_columns(reader, own, is_by_file ? "" : request.placement_column);
+      if (reader.find_column(name)) file_options.ignore.push_back(name);
+    CsvColumns columns = find_columns(reader, file_options, is_by_file ? "" : request.placement_column);
     if (file > 0) order_like(all, reader, columns.features);
-    CsvTable table =
-        read_table(reader, std::move(columns), own, request, choice_of_file ? choice_of_file(file) : RowChoice{});
+    CsvTable table = read_table(reader, std::move(columns), file_options, request,
+                                choice_of_file ? choice_of_file(file) : RowChoice{});
     if (is_by_file && table.fields.rows == 0)
       throw UserError(fmt::format(R"({}: has no usable rows; remove it from "paths", and one miner)", paths[file]));
     if (is_by_file) table.rows.placement_values.assign(table.fields.rows, names[file]);
@@ -209,11 +209,11 @@ DataSource::Raw CsvFilesSource::do_load(const DataRequest& request) const {
 MemoryEstimate CsvFilesSource::do_memory_estimate(Storage most) const {
   MemoryEstimate all{.field = "paths"};
   for (const config::InputFile& file : options_.paths) {
-    const MemoryEstimate one = CsvSource{options_of_file(options_, file)}.memory_estimate(most);
-    all.bytes += 2 * one.bytes;  // The rows are copied when the tables are joined.
-    all.rows += one.rows;
-    all.features = std::max(all.features, one.features);
-    all.classes = std::max(all.classes, one.classes);
+    const MemoryEstimate of_file = CsvSource{options_of_file(options_, file)}.memory_estimate(most);
+    all.bytes += 2 * of_file.bytes;  // The rows are copied when the tables are joined.
+    all.rows += of_file.rows;
+    all.features = std::max(all.features, of_file.features);
+    all.classes = std::max(all.classes, of_file.classes);
   }
   return all;
 }

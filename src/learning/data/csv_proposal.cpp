@@ -44,8 +44,8 @@ void keep_as_value(const std::string& text, CsvProposal& proposal) {
     } else if (column.lacking.empty() &&
                (is_marker || std::ranges::find(column.stray_texts, text) != column.stray_texts.end())) {
       std::vector<MissingInColumn>& all = proposal.missing_in_columns;
-      const auto own = std::ranges::find(all, column.name, &MissingInColumn::column);
-      (own != all.end() ? *own : all.emplace_back(MissingInColumn{column.name, {}})).texts.push_back(text);
+      const auto found = std::ranges::find(all, column.name, &MissingInColumn::column);
+      (found != all.end() ? *found : all.emplace_back(MissingInColumn{column.name, {}})).texts.push_back(text);
     }
   }
 }

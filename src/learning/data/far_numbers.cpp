@@ -53,10 +53,10 @@ class FarNumberSearch {
     std::size_t count = 0;
     double squares = 0;
     for (std::size_t i = 0; i < std::min(others_.size(), 1 + rows / kRowsForEach); ++i) {
-      const double own = distance(others_[i]);
-      squares += own * own;
+      const double current = distance(others_[i]);
+      squares += current * current;
       const double next = i + 1 < others_.size() ? distance(others_[i + 1]) : farthest_near_;
-      if (own > kGap * next && squares > squares_near_) count = i + 1;
+      if (current > kGap * next && squares > squares_near_) count = i + 1;
     }
     others_.resize(count);
     return std::move(others_);
@@ -93,8 +93,8 @@ void find_far_numbers(ConstMatrix numbers, const std::vector<FieldColumn>& colum
 
 void find_lines(config::TableReader reader, std::vector<FarNumbers>& found) {
   while (std::ranges::count(found, 0U, &FarNumbers::line) > 0 && reader.next())
-    for (FarNumbers& one : found)
-      if (one.line == 0 && reader.parse(one.column, reader.text(one.column)) == one.farthest) one.line = reader.line();
+    for (FarNumbers& far : found)
+      if (far.line == 0 && reader.parse(far.column, reader.text(far.column)) == far.farthest) far.line = reader.line();
 }
 
 }  // namespace
@@ -108,13 +108,13 @@ void warn_of_far_numbers(const CsvTable& table, const CsvSource::Options& option
   found.resize(std::min(columns, kMostShown));
   if (columns > 0 && config::FileStamp::of(options.path.path).is_regular)
     find_lines(open_table(options, {.memory_bytes = table.load.memory_bytes}), found);
-  for (const FarNumbers& one : found)
+  for (const FarNumbers& far : found)
     warn_of_input(
-        one.line == 0 ? table.place : fmt::format("{}:{}", table.place, one.line),
+        far.line == 0 ? table.place : fmt::format("{}:{}", table.place, far.line),
         fmt::format(R"(column "{}": {} {} so far from the other numbers that these hardly count in training; )"
                     "if that is a typing error, correct it",
-                    config::shown_text(table.header[one.column]), one.farthest,
-                    one.count == 1 ? "is" : fmt::format("and {} more are", one.count - 1)));
+                    config::shown_text(table.header[far.column]), far.farthest,
+                    far.count == 1 ? "is" : fmt::format("and {} more are", far.count - 1)));
   if (columns > kMostShown)
     warn_of_input(table.place, fmt::format("{} more column(s) have such numbers", columns - kMostShown));
 }

@@ -93,18 +93,21 @@ bool is_zero_unlike(const NumberSpread& zero, const NumberSpread& measured) {
 }
 
 // What distinguishes a column of a file from that of the first; empty: nothing.
-std::string difference_of_numbers(const ColumnTraits& own, const ColumnTraits& first, const std::string& first_path) {
-  if (!own.unit.empty() && !first.unit.empty() && config::spelling_key(own.unit) != config::spelling_key(first.unit))
+std::string difference_of_numbers(const ColumnTraits& traits, const ColumnTraits& first,
+                                  const std::string& first_path) {
+  if (!traits.unit.empty() && !first.unit.empty() &&
+      config::spelling_key(traits.unit) != config::spelling_key(first.unit))
     return fmt::format(R"(has the unit "{}", but "{}" in {}; units are not converted, so write all files in one unit)",
-                       config::shown_text(own.unit), config::shown_text(first.unit), first_path);
-  if (!own.spread || !first.spread) return {};
-  if (is_zero_unlike(*own.spread, *first.spread) || is_zero_unlike(*first.spread, *own.spread))
+                       config::shown_text(traits.unit), config::shown_text(first.unit), first_path);
+  if (!traits.spread || !first.spread) return {};
+  if (is_zero_unlike(*traits.spread, *first.spread) || is_zero_unlike(*first.spread, *traits.spread))
     return fmt::format(R"(has the median {:.4g}, but {:.4g} in {}; if 0 stands for a missing value, list it in )"
                        R"("missing_in_columns", and set "missing" to "fill")",
-                       own.spread->median, first.spread->median, first_path);
-  if (!is_on_larger_scale(*own.spread, *first.spread) && !is_on_larger_scale(*first.spread, *own.spread)) return {};
+                       traits.spread->median, first.spread->median, first_path);
+  if (!is_on_larger_scale(*traits.spread, *first.spread) && !is_on_larger_scale(*first.spread, *traits.spread))
+    return {};
   return fmt::format("has the median {:.4g}, but {:.4g} in {}; if the units or scales differ, write all files alike",
-                     own.spread->median, first.spread->median, first_path);
+                     traits.spread->median, first.spread->median, first_path);
 }
 
 }  // namespace

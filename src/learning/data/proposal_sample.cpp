@@ -92,9 +92,9 @@ CsvTable read_sample(const CsvFilesSource::Options& data, const CsvProposal& pro
   if (!proposal.file_miners.empty()) request.placement_column = CsvFilesSource::kFileColumn;
   const std::uint64_t step = proposal.profile.rows / wanted_rows(proposal);
   const auto sampler_of = [&](std::size_t file) -> RowChoice {
-    const std::uint64_t own = std::min(step, proposal.profile.rows_of_files[file] / kLeastRowsOfFile);
-    if (own < 2) return {};
-    return RowSampler{own | 1U};  // An even step could meet only one of two classes.
+    const std::uint64_t file_step = std::min(step, proposal.profile.rows_of_files[file] / kLeastRowsOfFile);
+    if (file_step < 2) return {};
+    return RowSampler{file_step | 1U};  // An even step could meet only one of two classes.
   };
   return data.paths.size() == 1 ? read_one_table(data, request, sampler_of(0)) : read_tables(data, request, sampler_of);
 }

@@ -132,22 +132,22 @@ class TrialTrainer {
     const std::size_t most_rows = kLeastTrialRows * kMostWorkOfRound / guess.size();
     const LabelledRows test = sample_.test().range(0, std::min(sample_.test().size(), most_rows));
     const auto count = static_cast<double>(test.size());
-    double own_sum = 0;
+    double trained_sum = 0;
     double guess_sum = 0;
     double squared_gains = 0;
     for (std::size_t row = 0; row < test.size(); ++row) {
-      const double own = model_.evaluate(shape_, descent.parameters, test.range(row, row + 1), scratch_).loss_sum;
+      const double trained = model_.evaluate(shape_, descent.parameters, test.range(row, row + 1), scratch_).loss_sum;
       const double guessed = model_.evaluate(shape_, guess, test.range(row, row + 1), scratch_).loss_sum;
-      own_sum += own;
+      trained_sum += trained;
       guess_sum += guessed;
-      squared_gains += (guessed - own) * (guessed - own);
+      squared_gains += (guessed - trained) * (guessed - trained);
     }
-    const double gain = (guess_sum - own_sum) / count;
+    const double gain = (guess_sum - trained_sum) / count;
     const double standard_error = std::sqrt(std::max(0.0, squared_gains / count - gain * gain) / (count - 1));
     const auto error = [&](double sum) { return test.targets.empty() ? sum / count : std::sqrt(2 * sum / count); };
     return {.training_rows = rows_.rows(),
             .test_rows = test.size(),
-            .error = error(own_sum),
+            .error = error(trained_sum),
             .error_of_guess = error(guess_sum),
             .is_gain_clear = count >= kLeastTestRows && gain > 2 * standard_error};
   }

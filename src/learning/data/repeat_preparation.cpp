@@ -64,10 +64,10 @@ void count_filled(const Dataset& data, const std::vector<RawColumn>& columns, st
   for (std::size_t row = 0; row < data.rows(); ++row)
     for (std::size_t column = 0; column < columns.size(); ++column)
       counts[column] += std::isnan(data.features.row(row)[column]) ? 1U : 0U;
-  std::map<std::string_view, std::size_t> places;
-  for (std::size_t column = 0; column < columns.size(); ++column) places[columns[column].name] = column;
+  std::map<std::string_view, std::size_t> index_of_column;
+  for (std::size_t column = 0; column < columns.size(); ++column) index_of_column[columns[column].name] = column;
   for (Feature& feature : features) {
-    const std::size_t column = places[feature.column];
+    const std::size_t column = index_of_column[feature.column];
     feature.filled = counts[column];
     feature.filled_in_training = feature.filled > 0 ? missing_in_training(data, column) : 0;
     if (feature.filled > 0 && !feature.if_missing)

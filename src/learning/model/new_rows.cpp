@@ -90,9 +90,9 @@ void take_texts(const CsvRows& rows, const KnownTexts& known, std::vector<RawCol
   for (std::size_t i = 0; i < columns.size(); ++i) {
     if (columns[i].kind != FieldKind::text) continue;
     std::vector<std::string> of_model;
-    for (auto one = known.lower_bound({columns[i].name, ""}); one != known.end() && one->first == columns[i].name;
-         ++one)
-      of_model.push_back(one->second);
+    for (auto entry = known.lower_bound({columns[i].name, ""}); entry != known.end() && entry->first == columns[i].name;
+         ++entry)
+      of_model.push_back(entry->second);
     LabelIndex texts;
     std::vector<double> codes;
     for (const std::string& text : rows.texts[i].names()) codes.push_back(texts(in_known_spelling(text, of_model)));

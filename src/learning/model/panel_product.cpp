@@ -39,11 +39,11 @@ bool is_not_zero(T number) {
   return load<std::conditional_t<sizeof(T) == 4, std::uint32_t, std::uint64_t>>(&number) << 1U != 0;
 }
 
-// The factors of one row that are not 0, each with the place of its term in a panel.
+// The factors of one row that are not 0, each with the offset of its term in a panel.
 template <class T>
 struct FactorList {
   std::size_t count = 0;
-  std::array<std::uint16_t, kMostPanelTerms> places;
+  std::array<std::uint16_t, kMostPanelTerms> offsets;
   std::array<T, kMostPanelTerms> values;
 
   void select(const Factors<T>& factors, std::size_t row, std::size_t terms) {
@@ -52,7 +52,7 @@ struct FactorList {
     for (std::size_t k = 0; k < terms; ++k) {
       const T factor = factors.data[row * factors.row_step + k * factors.term_step];
       values[kept] = factor;
-      places[kept] = static_cast<std::uint16_t>(k * kMostPanelRegisters * kLanes<T>);
+      offsets[kept] = static_cast<std::uint16_t>(k * kMostPanelRegisters * kLanes<T>);
       kept += is_not_zero(factor) ? 1U : 0U;
     }
     count = kept;
@@ -86,8 +86,8 @@ class Panel {
   void multiply(const Factors<T>& factors, const FactorList<T>* lists, const SumTarget<T> target) {
     for (std::size_t row = 0; row < factors.rows; ++row) {
       if (row + kRowsAhead < factors.rows) prefetch(target.from((row + kRowsAhead) * stride_));
-      const SumTarget<T> own = target.from(row * stride_);
-      if (!try_row(lists[row], own)) [[unlikely]]
+      const SumTarget<T> row_target = target.from(row * stride_);
+      if (!try_row(lists[row], row_target)) [[unlikely]]
         whole_row(factors, row, target.from(row * stride_));
     }
   }
@@ -122,7 +122,7 @@ class Panel {
 #pragma GCC unroll 10
     for (std::size_t v = 0; v < kRegisters; ++v) sums[v] = load<Register<T>>(start + v * kLanes<T>);
     for (std::size_t k = 0; k < list.count; ++k) {
-      const T* term = numbers_.data() + list.places[k];
+      const T* term = numbers_.data() + list.offsets[k];
       asm("" : "+r"(term));  // The address is computed once, so that the loads below need no index register.
 #pragma GCC unroll 10
       for (std::size_t v = 0; v < kRegisters; ++v) sums[v] += list.values[k] * load<Register<T>>(term + v * kLanes<T>);

@@ -20,10 +20,10 @@ KeyedRandom sparse_random(std::uint64_t seed, Round round) {
 // Appends so many of the miners, or all (Floyd's method; Bentley and Floyd 1987, doi:10.1145/30401.315746).
 void add_uniformly(std::span<const MinerIndex> miners, std::uint64_t count, KeyedRandom& random,
                    std::vector<MinerIndex>& drawn) {
-  std::set<std::uint64_t> places;
+  std::set<std::uint64_t> indices;
   for (std::uint64_t last = miners.size() - std::min<std::uint64_t>(count, miners.size()); last < miners.size(); ++last)
-    if (!places.insert(random.below(last + 1)).second) places.insert(last);
-  for (const std::uint64_t place : places) drawn.push_back(miners[place]);
+    if (!indices.insert(random.below(last + 1)).second) indices.insert(last);
+  for (const std::uint64_t index : indices) drawn.push_back(miners[index]);
 }
 
 class UniformDraws final : public SparseDraws {
@@ -62,15 +62,15 @@ class StakeDraws final : public SparseDraws {
 
   std::vector<MinerIndex> draw(Round round) override {
     KeyedRandom random = sparse_random(seed_, round);
-    std::vector<std::size_t> places;
-    while (places.size() < count_ && total_ > 0) {
-      const std::size_t place = places.emplace_back(place_at(below_total(random)));
-      add(place, Sum{0} - stakes_[place]);
+    std::vector<std::size_t> indices;
+    while (indices.size() < count_ && total_ > 0) {
+      const std::size_t index = indices.emplace_back(index_at(below_total(random)));
+      add(index, Sum{0} - stakes_[index]);
     }
     std::vector<MinerIndex> drawn;
-    for (const std::size_t place : places) {
-      add(place, stakes_[place]);
-      drawn.push_back(holders_[place]);
+    for (const std::size_t index : indices) {
+      add(index, stakes_[index]);
+      drawn.push_back(holders_[index]);
     }
     add_uniformly(others_, count_ - drawn.size(), random, drawn);
     std::sort(drawn.begin(), drawn.end());
@@ -89,20 +89,20 @@ class StakeDraws final : public SparseDraws {
   }
 
   // The change may have wrapped around.
-  void add(std::size_t place, Sum change) {
+  void add(std::size_t index, Sum change) {
     total_ += change;
-    for (std::size_t node = place + 1; node < sums_.size(); node = parent_of(node)) sums_[node] += change;
+    for (std::size_t node = index + 1; node < sums_.size(); node = parent_of(node)) sums_[node] += change;
   }
 
   // Returns the holder of this unit of the stakes.
-  [[nodiscard]] std::size_t place_at(Sum unit) const {
-    std::size_t place = 0;
+  [[nodiscard]] std::size_t index_at(Sum unit) const {
+    std::size_t index = 0;
     for (std::size_t step = std::bit_floor(holders_.size()); step > 0; step /= 2) {
-      if (place + step >= sums_.size() || sums_[place + step] > unit) continue;
-      place += step;
-      unit -= sums_[place];
+      if (index + step >= sums_.size() || sums_[index + step] > unit) continue;
+      index += step;
+      unit -= sums_[index];
     }
-    return place;
+    return index;
   }
 
   std::uint64_t seed_, count_;
