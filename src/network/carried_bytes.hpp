@@ -58,13 +58,13 @@ class CarriedBytes {
           .received_bytes = received_bytes};
 }
 
-[[nodiscard]] inline HubTraffic sum_of(const HubTraffic& one, const HubTraffic& other) {
-  const double sent_bytes = one.sent_bytes + other.sent_bytes;
-  const double received_bytes = one.received_bytes + other.received_bytes;
+[[nodiscard]] inline HubTraffic sum_of(const HubTraffic& first, const HubTraffic& second) {
+  const double sent_bytes = first.sent_bytes + second.sent_bytes;
+  const double received_bytes = first.received_bytes + second.received_bytes;
   return {.bytes_to_nodes = byte_count(sent_bytes),
           .bytes_to_hub = byte_count(received_bytes),
-          .busy_to_nodes_s = one.busy_to_nodes_s + other.busy_to_nodes_s,
-          .busy_to_hub_s = one.busy_to_hub_s + other.busy_to_hub_s,
+          .busy_to_nodes_s = first.busy_to_nodes_s + second.busy_to_nodes_s,
+          .busy_to_hub_s = first.busy_to_hub_s + second.busy_to_hub_s,
           .sent_bytes = sent_bytes,
           .received_bytes = received_bytes};
 }

@@ -40,7 +40,9 @@ std::vector<KeyedIndex> in_order_of_time(std::span<const VirtualTime> times, con
 }
 
 void sort_by_time(std::vector<KeyedIndex>& times, const BlockRunner& runner) {
-  const auto key_of = [](const KeyedIndex& one) { return one.key; };  // A reference to a packed member is misaligned.
+  const auto key_of = [](const KeyedIndex& entry) {
+    return entry.key;
+  };  // A reference to a packed member is misaligned.
   const auto first = std::ranges::is_sorted_until(times, {}, key_of);
   if (first == times.end()) return;
   if (times.back().key < times.front().key && std::ranges::is_sorted(first, times.end(), {}, key_of)) {

@@ -35,9 +35,9 @@ TcpNetwork::TcpNetwork(std::unique_ptr<Network> fluid, TcpRoutes routes, const T
 }
 
 void TcpNetwork::set_pause(std::uint32_t node, const TcpConnections& connections) {
-  TcpConnections own = connections;
-  own.config = &tcp_;  // It has the windows of all servers.
-  halvings_[node] = halvings_of(own, node, path_of(node, Direction::to_node, part_of_singles_),
+  TcpConnections of_all_servers = connections;
+  of_all_servers.config = &tcp_;  // It has the windows of all servers.
+  halvings_[node] = halvings_of(of_all_servers, node, path_of(node, Direction::to_node, part_of_singles_),
                                 path_of(node, Direction::to_hub, part_of_singles_));
 }
 

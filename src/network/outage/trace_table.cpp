@@ -257,8 +257,8 @@ class EventCells {
  private:
   // Published traces disagree about the meaning of 1, so it is never guessed.
   [[nodiscard]] TraceWord of_code(const config::TableReader& table) const {
-    if (const std::optional<TraceWord> one = event_of_code_one(table.header()[column_]))
-      return {.is_up = one->is_up == (table.text(column_) == "1")};
+    if (const std::optional<TraceWord> event_of_one = event_of_code_one(table.header()[column_]))
+      return {.is_up = event_of_one->is_up == (table.text(column_) == "1")};
     throw table.error(column_, R"(0 and 1 may mean either event; call the column "up" if 1 means up, or else "down")");
   }
 

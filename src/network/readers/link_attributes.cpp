@@ -77,12 +77,12 @@ LinkAttributes::LinkAttributes(const config::GraphFile& file, const TopologyConf
   if (is_round_trip_ && !options.round_trip)
     remarks_.push_back(
         fmt::format(R"("{}" is halved, unless "round_trip" is false)", config::shown_text(latency_.name)));
-  const std::size_t about_used_ones = remarks_.size();
+  const std::size_t remarks_on_used = remarks_.size();
   for (const std::string_view name : {"packet_loss", "loss", "jitter", "weight", "column_4"})
     if (std::ranges::count(names_, name) > 0) remarks_.push_back(fmt::format(R"("{}" is not used)", name));
   if (latency_.name.empty()) remark_on_unused(latency_, config::ColumnRole::latency);
   if (bandwidth_.name.empty()) remark_on_unused(bandwidth_, config::ColumnRole::link_bandwidth);
-  leaves_some_out_ = remarks_.size() > about_used_ones;
+  leaves_some_out_ = remarks_.size() > remarks_on_used;
 }
 
 void LinkAttributes::remark_on_unused(const Attribute& attribute, config::ColumnRole role) {

@@ -53,14 +53,14 @@ bool has_distinct_diagonal(const config::TableReader& table, std::size_t first) 
     if (has_names_in(table, column)) return false;
   std::size_t empty = 0, least = 0, largest = 0;
   for (std::size_t i = 0; i < rows.size(); ++i) {
-    const double own = config::measured_number(rows[i][first + i]).value_or(0);
+    const double diagonal = config::measured_number(rows[i][first + i]).value_or(0);
     bool has_smaller = false, has_larger = false;
-    for (std::size_t column = first; column < width && own > 0; ++column) {
+    for (std::size_t column = first; column < width && diagonal > 0; ++column) {
       const double other = config::measured_number(rows[i][column]).value_or(0);
-      has_smaller = has_smaller || (other > 0 && other < own);
-      has_larger = has_larger || other > own;
+      has_smaller = has_smaller || (other > 0 && other < diagonal);
+      has_larger = has_larger || other > diagonal;
     }
-    empty += own <= 0 ? 1 : 0;
+    empty += diagonal <= 0 ? 1 : 0;
     least += has_smaller ? 0 : 1;
     largest += has_larger ? 0 : 1;
   }

@@ -369,10 +369,10 @@ std::string PairTable::best_measured_name() const {
   return std::ranges::find(names_, best, [](const NameUses::value_type& entry) { return entry.second.name; })->first;
 }
 
-std::vector<bool> PairTable::partners_of(std::span<const std::string> regions, std::size_t one) const {
+std::vector<bool> PairTable::partners_of(std::span<const std::string> regions, std::size_t index) const {
   const std::vector<Region> all = find_regions(regions);
   std::vector<bool> partners;
-  for (const Region& other : all) partners.push_back(value(all[one], other).has_value());
+  for (const Region& other : all) partners.push_back(value(all[index], other).has_value());
   return partners;
 }
 

@@ -37,8 +37,8 @@ class PairTable {
   [[nodiscard]] std::vector<std::string> region_names() const;
   /// The first name that has values with the most others; empty if no pair has a value.
   [[nodiscard]] std::string best_measured_name() const;
-  /// [regions] whether there is a value between it and `regions[one]`.
-  [[nodiscard]] std::vector<bool> partners_of(std::span<const std::string> regions, std::size_t one) const;
+  /// [regions] whether there is a value between it and `regions[index]`.
+  [[nodiscard]] std::vector<bool> partners_of(std::span<const std::string> regions, std::size_t index) const;
   /// Whether these regions can be used only with MatrixFile::missing.
   [[nodiscard]] bool needs_stand_in(std::span<const std::string> regions) const;
 

@@ -114,7 +114,7 @@ WholeGraph::WholeGraph(const Graph::Options& typed)
 std::vector<std::uint32_t> WholeGraph::place(const LinkColumns& nodes) const {
   if (!nodes.place.empty()) return {nodes.place.begin(), nodes.place.end()};
   std::vector<PlaceConfig> places = places_of(options.nodes);
-  if (std::ranges::none_of(places, [](const PlaceConfig& one) { return one.count || one.share; })) {
+  if (std::ranges::none_of(places, [](const PlaceConfig& candidate) { return candidate.count || candidate.share; })) {
     std::set<std::string_view> waypoints;
     if (options.topology)
       for (const TopologyNode& node : options.topology->content->nodes)
@@ -122,7 +122,7 @@ std::vector<std::uint32_t> WholeGraph::place(const LinkColumns& nodes) const {
     std::vector<PlaceConfig*> open;
     for (std::size_t index = 0; index < places.size(); ++index)
       if (routes[index] && !waypoints.contains(places[index].name)) open.push_back(&places[index]);
-    for (PlaceConfig* one : open) one->share = 1 / static_cast<double>(open.size());
+    for (PlaceConfig* candidate : open) candidate->share = 1 / static_cast<double>(open.size());
   }
   std::vector<std::uint32_t> found = place_nodes(places, "nodes", nodes);
   for (const std::uint32_t index : found)

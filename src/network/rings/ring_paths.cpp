@@ -77,12 +77,12 @@ std::vector<double> longest_ring_paths(std::span<const double> piece_s, std::spa
   for (std::size_t i = 1; i < count; ++i) {
     interruption_point();
     const double hop_s = piece_s[node_at(i)];
-    const auto place = static_cast<double>(i);
-    beginnings.add(place, departs_s[node_at(i)] - passed_s);
+    const auto position = static_cast<double>(i);
+    beginnings.add(position, departs_s[node_at(i)] - passed_s);
     repeated_hops.add(-hop_s, beginnings.at(hop_s));
     passed_s += hop_s;
     double& last_s = arrived_s[node_at(i)];
-    last_s = std::max(last_s, passed_s + repeated_hops.at(place + 1 - all_steps));
+    last_s = std::max(last_s, passed_s + repeated_hops.at(position + 1 - all_steps));
   }
   return arrived_s;
 }

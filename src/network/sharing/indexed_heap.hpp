@@ -55,8 +55,8 @@ class IndexedHeap {
 
   // The first one at a tie. No branch depends on the keys, since the processor could not predict it.
   [[nodiscard, gnu::always_inline]] std::size_t least_child(std::size_t first) const {
-    const auto lesser = [this](std::size_t one, std::size_t other) {
-      return one + ((other - one) & -static_cast<std::size_t>(entries_[other].key < entries_[one].key));
+    const auto lesser = [this](std::size_t left, std::size_t right) {
+      return left + ((right - left) & -static_cast<std::size_t>(entries_[right].key < entries_[left].key));
     };
     if (first + kChildren <= entries_.size()) return lesser(lesser(first, first + 1), lesser(first + 2, first + 3));
     std::size_t least = first;

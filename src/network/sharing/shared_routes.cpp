@@ -85,10 +85,11 @@ std::vector<RouteBranch> independent_branches(SharedRoutes all, std::size_t most
   for (std::size_t route = 1, tops = 0; route < all.routes.size(); ++route) {
     const std::uint32_t shorter = all.routes[route].shorter;
     branch_of[route] = shorter == 0 ? tops++ % most : branch_of[shorter];
-    SharedRoutes& own = branches[branch_of[route]].routes;
-    own.routes.push_back({.shorter = new_number[shorter], .link = static_cast<std::uint32_t>(own.capacities.size())});
-    own.capacities.push_back(all.capacities[all.routes[route].link]);
-    new_number[route] = static_cast<std::uint32_t>(own.capacities.size());
+    SharedRoutes& branch_routes = branches[branch_of[route]].routes;
+    branch_routes.routes.push_back(
+        {.shorter = new_number[shorter], .link = static_cast<std::uint32_t>(branch_routes.capacities.size())});
+    branch_routes.capacities.push_back(all.capacities[all.routes[route].link]);
+    new_number[route] = static_cast<std::uint32_t>(branch_routes.capacities.size());
   }
   for (std::uint32_t stream = 0; stream < streams; ++stream) {
     const std::uint32_t route = all.route_of_stream[stream];

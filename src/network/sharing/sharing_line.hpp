@@ -74,7 +74,7 @@ class SharingLine {
     for (auto first = order_.begin(), end = first; first != order_.end(); first = end) {
       while (end != order_.end() && end->key == first->key) ++end;
       if (end - first > 1)
-        std::ranges::sort(first, end, {}, [this](const KeyedIndex& one) { return line_[one.index].position; });
+        std::ranges::sort(first, end, {}, [this](const KeyedIndex& entry) { return line_[entry.index].position; });
     }
   }
 
@@ -108,13 +108,13 @@ class SharingLine {
     State state = state_;
     state.advance(time);
     moved_.clear();
-    for (const Start& one : starts) {
-      if (one.rank >= solver_.boundary_) state.weight += one.weight;
-      if (one.rank < solver_.boundary_) moved_.push_back(one);
+    for (const Start& transfer : starts) {
+      if (transfer.rank >= solver_.boundary_) state.weight += transfer.weight;
+      if (transfer.rank < solver_.boundary_) moved_.push_back(transfer);
     }
     // The solver would move these slots across the boundary, and add their weights after those of the others.
     if (moved_.size() > 1) std::ranges::sort(moved_, std::greater{}, &Start::rank);
-    for (const Start& one : moved_) state.weight += one.weight;
+    for (const Start& transfer : moved_) state.weight += transfer.weight;
     state.level = solver_.capacity_ / state.weight.value();
     if (!allows(state)) return false;
     state_ = state;
@@ -126,7 +126,7 @@ class SharingLine {
       return true;
     }
     together_.clear();
-    for (const Start& one : starts) together_.push_back(entry_of(one));
+    for (const Start& transfer : starts) together_.push_back(entry_of(transfer));
     if (!is_heap_) std::ranges::sort(together_, [](const Entry& a, const Entry& b) { return ends_before(a, b); });
     for (const Entry& entry : together_) enter(entry);
     return true;
@@ -163,8 +163,8 @@ class SharingLine {
     std::uint32_t position;
   };
 
-  [[nodiscard]] static bool ends_before(const Entry& one, const Entry& other) {
-    return one.key != other.key ? one.key < other.key : one.position < other.position;
+  [[nodiscard]] static bool ends_before(const Entry& first, const Entry& second) {
+    return first.key != second.key ? first.key < second.key : first.position < second.position;
   }
   [[nodiscard, gnu::always_inline]] bool allows(const State& state) const {
     return state.level < least_mark_ && !WaterFilling::is_coarse(state.service, state.level, state.now);
@@ -222,10 +222,10 @@ class SharingLine {
     return count;
   }
 
-  [[nodiscard, gnu::always_inline]] Entry entry_of(const Start& one) const {
+  [[nodiscard, gnu::always_inline]] Entry entry_of(const Start& transfer) const {
     DoubleDouble end = state_.service;
-    end += one.need;
-    return {end.high(), one.weight, static_cast<float>(end.low()), one.position};
+    end += transfer.need;
+    return {end.high(), transfer.weight, static_cast<float>(end.low()), transfer.position};
   }
 
   [[gnu::always_inline]] void enter(const Entry entry) {
@@ -236,11 +236,11 @@ class SharingLine {
       least_unheaped_ = std::min(least_unheaped_, entry.key);
       return;
     }
-    std::size_t place = line_.size();
+    std::size_t slot = line_.size();
     line_.emplace_back();
-    for (; place > first_ && ends_before(entry, line_[place - 1]); --place) line_[place] = line_[place - 1];
-    line_[place] = entry;
-    if (line_.size() - place > kMostOvertaken) is_in_order_ = false;
+    for (; slot > first_ && ends_before(entry, line_[slot - 1]); --slot) line_[slot] = line_[slot - 1];
+    line_[slot] = entry;
+    if (line_.size() - slot > kMostOvertaken) is_in_order_ = false;
   }
 
   WaterFilling& solver_;

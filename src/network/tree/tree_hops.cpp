@@ -147,12 +147,12 @@ VirtualTime keep_first_arrivals(std::span<VirtualTime> arrivals, std::size_t wan
   if (in_time <= wanted) return in_time == wanted ? last : limit;
   std::vector<std::pair<VirtualTime, std::size_t>> order;
   for (std::size_t child = 0; child < arrivals.size(); ++child) order.emplace_back(arrivals[child], child);
-  const auto final_one = order.begin() + static_cast<std::ptrdiff_t>(wanted) - 1;
-  std::ranges::nth_element(order, final_one, {}, [&](const auto& one) {
-    return std::pair{one.first, tie_rank(tie_seed, one.second)};
+  const auto last_wanted = order.begin() + static_cast<std::ptrdiff_t>(wanted) - 1;
+  std::ranges::nth_element(order, last_wanted, {}, [&](const auto& entry) {
+    return std::pair{entry.first, tie_rank(tie_seed, entry.second)};
   });
-  for (auto late = final_one + 1; late != order.end(); ++late) arrivals[late->second] = kNever;
-  return final_one->first;
+  for (auto late = last_wanted + 1; late != order.end(); ++late) arrivals[late->second] = kNever;
+  return last_wanted->first;
 }
 
 TreeHops::TreeHops(const TreeSetup& setup, const TreeShape& shape, std::span<const std::uint32_t> parent_of_miner)
@@ -251,8 +251,8 @@ Duration TreeHops::time_alone(Direction direction, std::uint32_t parent, std::ui
 std::string TreeHops::fullest_link(Direction direction, Ends ends, std::span<const Ends> all) const {
   const auto [parent, child] = ends;
   const ParentEnd end = end_of(parent);
-  const HubConfig own = usable_hub(end.link, miners_);
-  double least_bps = (direction == Direction::to_node ? own.from_hub_bps() : own.to_hub_bps()) /
+  const HubConfig parent_link = usable_hub(end.link, miners_);
+  double least_bps = (direction == Direction::to_node ? parent_link.from_hub_bps() : parent_link.to_hub_bps()) /
                      static_cast<double>(std::ranges::count(all, parent, &Ends::parent));
   std::string name = parent == shape_.coordinator() ? "hub" : "aggregator " + std::to_string(parent);
   for (const ResourceUse& border : borders_of(hop(direction, end, child))) {
@@ -392,12 +392,13 @@ void TreeHops::add_flows(Direction direction, HopTransfers& transfers, BorderTra
   traffic.capacities_Bps.push_back(link_Bps);
   FirstWindows windows{of_all_servers, link_Bps};
   const auto path_of = [&](Direction way, std::uint32_t child) -> TcpPath {
-    const Hop one = hop(way, parent, child);
+    const Hop child_hop = hop(way, parent, child);
     double part_Bps = capacity_of_hub_link(link, way) / static_cast<double>(transfers.children.size());
-    for (const ResourceUse& border : borders_of(one))
+    for (const ResourceUse& border : borders_of(child_hop))
       part_Bps = std::min(part_Bps, traffic.capacities_Bps[border.resource] / traffic.hops(way)[border.resource]);
-    return {one.latency_s,
-            std::min(connection_rate_Bps(of_all_servers, {one.latency_s, one.bandwidth_bps / kBitsPerByte}), part_Bps)};
+    return {child_hop.latency_s,
+            std::min(connection_rate_Bps(of_all_servers, {child_hop.latency_s, child_hop.bandwidth_bps / kBitsPerByte}),
+                     part_Bps)};
   };
   transfers.arrivals.assign(transfers.children.size(), kNever);
   const bool shares_links_of_children = repeats_children(transfers);

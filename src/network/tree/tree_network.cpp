@@ -81,16 +81,16 @@ const TreeNetwork::State::Parent& TreeNetwork::State::first_to_stop(std::uint32_
 TreePassage TreeNetwork::State::passage_of(std::uint32_t aggregator, std::uint32_t index) const {
   using Fate = TreePassage::Fate;
   const auto parent_of = [&](std::uint32_t child) { return substitute[shape.parent_of(child)]; };
-  const auto has_crashed = [](const State::Parent& one) { return one.fails <= one.stops; };
-  const State::Parent &own = parents[aggregator], &ender = first_to_stop(aggregator);
+  const auto has_crashed = [](const State::Parent& node) { return node.fails <= node.stops; };
+  const State::Parent &lowest = parents[aggregator], &ender = first_to_stop(aggregator);
   TreePassage passage{.fate = has_crashed(ender) ? Fate::failed : Fate::held_up,
                       .was_taken = own_hops[index].was_taken,
                       .stopped = ender.stops,
-                      .received_share = carried_share(own.received, of_miners[index].ends, ender.stops),
+                      .received_share = carried_share(lowest.received, of_miners[index].ends, ender.stops),
                       .lost_request = own_hops[index].lost_request,
                       .lost_response = own_hops[index].lost_response};
-  if (!passage.was_taken && own.received <= ender.stops) {
-    if (&ender == &own && !has_crashed(own)) passage.fate = own.missing > 0 ? Fate::missed : Fate::not_needed;
+  if (!passage.was_taken && lowest.received <= ender.stops) {
+    if (&ender == &lowest && !has_crashed(lowest)) passage.fate = lowest.missing > 0 ? Fate::missed : Fate::not_needed;
     if (passage.fate == Fate::missed && !was_queued.empty() && was_queued[index] != 0) passage.fate = Fate::held_up;
     return passage;
   }

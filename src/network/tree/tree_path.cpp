@@ -43,8 +43,9 @@ TreeLeg TreeNetwork::State::leg_down(std::uint32_t parent, std::uint32_t child) 
   if (message_time > Duration{0}) {
     std::vector<VirtualTime> departures;
     queue_messages(parent, departures);
-    const std::span<const std::uint32_t> own = children_of(parent);
-    leg.departed = departures[static_cast<std::size_t>(std::ranges::find(own, index) - own.begin())];
+    const std::span<const std::uint32_t> child_indices = children_of(parent);
+    leg.departed =
+        departures[static_cast<std::size_t>(std::ranges::find(child_indices, index) - child_indices.begin())];
   }
   leg.passed = download.ends;
   leg.handled = is_miner ? leg.passed : later(leg.passed, message_time);

@@ -80,10 +80,10 @@ bool TreeNetwork::State::Relay::carry_level(std::uint32_t level, const BlockRunn
 }
 
 void TreeNetwork::State::Relay::receive(std::uint32_t parent) {
-  Parent& own = tree_.parents[parent];
+  Parent& receiver = tree_.parents[parent];
   Inbox& inbox = inboxes_[parent];
   HopTransfers& transfers = inbox.transfers;
-  VirtualTime last = inbox.hears_from_all ? own.received : kNever;
+  VirtualTime last = inbox.hears_from_all ? receiver.received : kNever;
   for (std::size_t i = 0; i < inbox.uploads.size(); ++i) {
     Upload& upload = inbox.uploads[i];
     VirtualTime& arrival = transfers.arrivals[i];
@@ -94,22 +94,22 @@ void TreeNetwork::State::Relay::receive(std::uint32_t parent) {
     if (upload.fate.lost) fails = upload.departure;
 
     Drop drop;
-    if (fails < std::min(arrival, own.gives_up)) {
+    if (fails < std::min(arrival, receiver.gives_up)) {
       transfers.break_off(i, fails);
       drop = {.time = fails, .has_failed = true};
-    } else if (arrival >= own.gives_up) {
-      drop = {.time = own.gives_up, .has_failed = own.fails <= own.gives_up};
+    } else if (arrival >= receiver.gives_up) {
+      drop = {.time = receiver.gives_up, .has_failed = receiver.fails <= receiver.gives_up};
     }
     if (upload.index != kNotice) drops_[upload.index] = drop;
     last = std::max(last, arrival);
   }
   if (tree_.message_time > Duration{0}) last = std::max(last, queue_uploads(parent));
-  own.stops = std::min(last, own.gives_up);
-  own.missing = last >= own.gives_up || inbox.gets_notice ? 1 : 0;
+  receiver.stops = std::min(last, receiver.gives_up);
+  receiver.missing = last >= receiver.gives_up || inbox.gets_notice ? 1 : 0;
 }
 
 void TreeNetwork::State::Relay::pass_on(const TransferBatch& batch, std::uint32_t aggregator) {
-  const Parent& own = tree_.parents[aggregator];
+  const Parent& sender = tree_.parents[aggregator];
   Inbox& inbox = inboxes_[aggregator];
   const std::uint32_t parent = tree_.substitute[tree_.shape.parent_of(aggregator)];
   for (std::size_t i = 0; i < inbox.uploads.size(); ++i) {
@@ -117,11 +117,12 @@ void TreeNetwork::State::Relay::pass_on(const TransferBatch& batch, std::uint32_
     if (index == kNotice || drops_[index].time != kNever) continue;
     const VirtualTime departure =
         tree_.sends_at(aggregator, (inbox.passed_on.empty() ? inbox.transfers.arrivals : inbox.passed_on)[i]);
-    if (departure == kNever) drops_[index] = {.time = own.falls_silent, .has_failed = own.fails <= own.falls_silent};
+    if (departure == kNever)
+      drops_[index] = {.time = sender.falls_silent, .has_failed = sender.fails <= sender.falls_silent};
     send(batch, parent, aggregator, {.index = index, .departure = departure});
   }
-  const VirtualTime notice = own.stops == kNever ? kNever : inbox.queue.handle(own.stops);
-  if (own.missing > 0 || own.received == kNever)
+  const VirtualTime notice = sender.stops == kNever ? kNever : inbox.queue.handle(sender.stops);
+  if (sender.missing > 0 || sender.received == kNever)
     send(batch, parent, aggregator, {.departure = tree_.sends_at(aggregator, notice)});
 }
 
@@ -129,12 +130,12 @@ void TreeNetwork::State::Relay::end_at(VirtualTime end) {
   end_ = end;
   had_enough_ = end < tree_.parents.back().stops;
   for (std::uint32_t parent = 0; parent < inboxes_.size(); ++parent) {
-    Parent& own = tree_.parents[parent];
-    if (own.received > end) {
-      own.traffic = {};
+    Parent& node = tree_.parents[parent];
+    if (node.received > end) {
+      node.traffic = {};
       continue;
     }
-    own.stops = std::min(own.stops, end);
+    node.stops = std::min(node.stops, end);
     count_traffic(parent);
   }
   inboxes_.clear();
@@ -150,18 +151,18 @@ void TreeNetwork::State::Relay::end_at(VirtualTime end) {
 }
 
 void TreeNetwork::State::Relay::count_traffic(std::uint32_t parent) {
-  Parent& own = tree_.parents[parent];
+  Parent& receiver = tree_.parents[parent];
   const Inbox& inbox = inboxes_[parent];
   tree_.count_bytes(inbox.transfers, inbox.transfers.arrivals);
   for (std::size_t i = 0; i < inbox.uploads.size(); ++i) {
     const VirtualTime start = inbox.transfers.starts[i], arrival = inbox.transfers.arrivals[i];
-    const bool is_taken = arrival < own.gives_up && arrival <= end_;
-    if (is_taken) ++own.traffic.messages;
-    if (!is_taken && (is_lowest(parent) ? start != kNever : start <= end_)) ++own.traffic.cancelled;
+    const bool is_taken = arrival < receiver.gives_up && arrival <= end_;
+    if (is_taken) ++receiver.traffic.messages;
+    if (!is_taken && (is_lowest(parent) ? start != kNever : start <= end_)) ++receiver.traffic.cancelled;
     if (!is_lowest(parent)) continue;
     const Upload& upload = inbox.uploads[i];
     tree_.own_hops[upload.index].was_taken = is_taken;
-    if (is_taken && tree_.keeps_response_times) tree_.response_times[upload.index] = arrival - own.received;
+    if (is_taken && tree_.keeps_response_times) tree_.response_times[upload.index] = arrival - receiver.received;
   }
 }
 

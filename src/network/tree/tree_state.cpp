@@ -197,21 +197,21 @@ VirtualTime TreeNetwork::State::departure_of(const Pass& pass, std::uint32_t par
 }
 
 void TreeNetwork::State::draw_fates(const Pass& pass, std::uint32_t parent) {
-  const std::span<const std::uint32_t> own = children_of(parent);
+  const std::span<const std::uint32_t> child_indices = children_of(parent);
   std::vector<VirtualTime> queued;
   if (pass.batch.direction == Direction::to_node && message_time > Duration{0}) queue_messages(parent, queued);
-  for (std::size_t i = 0; i < own.size(); ++i) {
-    const VirtualTime departure = !queued.empty() ? queued[i] : departure_of(pass, parent, own[i]);
+  for (std::size_t i = 0; i < child_indices.size(); ++i) {
+    const VirtualTime departure = !queued.empty() ? queued[i] : departure_of(pass, parent, child_indices[i]);
     MessageFate& drawn = fates[parents[parent].first + i];
     drawn = {};
     if (departure == kNever) continue;
-    drawn = fate({.child = pass.level == 1 ? pass.batch.nodes[own[i]] : own[i],
+    drawn = fate({.child = pass.level == 1 ? pass.batch.nodes[child_indices[i]] : child_indices[i],
                   .child_is_miner = pass.level == 1,
                   .direction = pass.batch.direction,
                   .request = round.request,
                   .departure = departure});
     if (pass.level > 1) continue;
-    OwnHop& hop = own_hops[own[i]];
+    OwnHop& hop = own_hops[child_indices[i]];
     (pass.batch.direction == Direction::to_node ? hop.lost_request : hop.lost_response) = drawn.lost;
   }
 }
@@ -235,18 +235,18 @@ VirtualTime TreeNetwork::State::sends_at(std::uint32_t aggregator, VirtualTime r
 }
 
 void TreeNetwork::State::describe(const Pass& pass, std::uint32_t parent, HopTransfers& transfers) const {
-  const std::span<const std::uint32_t> own = children_of(parent);
+  const std::span<const std::uint32_t> child_indices = children_of(parent);
   const bool is_downward = pass.batch.direction == Direction::to_node;
   transfers.parent = parent;
   transfers.tie_seed = sending_seed(parent);
   transfers.broken.clear();
   transfers.cancelled = parents[parent].gives_up;
-  transfers.children.resize(own.size());
-  transfers.bytes.resize(own.size());
-  transfers.starts.assign(is_downward ? 1 : own.size(), parents[parent].received);
+  transfers.children.resize(child_indices.size());
+  transfers.bytes.resize(child_indices.size());
+  transfers.starts.assign(is_downward ? 1 : child_indices.size(), parents[parent].received);
   if (is_downward && message_time > Duration{0}) queue_messages(parent, transfers.starts);
-  for (std::size_t i = 0; i < own.size(); ++i) {
-    const std::uint32_t child = own[i];
+  for (std::size_t i = 0; i < child_indices.size(); ++i) {
+    const std::uint32_t child = child_indices[i];
     if (pass.level == 1) {
       transfers.children[i] = pass.batch.nodes[child];
       transfers.bytes[i] = pass.batch.bytes[child];
@@ -266,38 +266,39 @@ void TreeNetwork::State::describe(const Pass& pass, std::uint32_t parent, HopTra
 
 void TreeNetwork::State::deliver_messages(const Pass& pass, const HopTransfers& transfers) {
   Parent& parent = parents[transfers.parent];
-  const std::span<const std::uint32_t> own = children_of(transfers.parent);
-  for (std::size_t i = 0; i < own.size(); ++i) {
-    (pass.level == 1 ? of_miners : of_aggregators)[own[i]] = {transfers.arrivals[i], transfers.bytes[i]};
+  const std::span<const std::uint32_t> child_indices = children_of(transfers.parent);
+  for (std::size_t i = 0; i < child_indices.size(); ++i) {
+    (pass.level == 1 ? of_miners : of_aggregators)[child_indices[i]] = {transfers.arrivals[i], transfers.bytes[i]};
     MessageFate drawn = fate_of(parent, i);
     const VirtualTime departure = transfers.starts[transfers.starts.size() == 1 ? 0 : i];
     const VirtualTime arrival =
         fate ? arrival_of(Direction::to_node, transfers, i, departure, drawn) : transfers.arrivals[i];
     if (pass.level > 1) {
-      parents[own[i]].has_lost_request = drawn.lost;
-      availability.forget_before(own[i], began);
-      parents[own[i]].fails = availability.fails_at(own[i], parent.received);
+      parents[child_indices[i]].has_lost_request = drawn.lost;
+      availability.forget_before(child_indices[i], began);
+      parents[child_indices[i]].fails = availability.fails_at(child_indices[i], parent.received);
     }
     if (arrival >= parent.gives_up) {
       if (!drawn.lost) ++parent.traffic.cancelled;
       continue;
     }
     if (pass.level == 1) {
-      pass.arrivals[own[i]] = arrival;
+      pass.arrivals[child_indices[i]] = arrival;
     } else {
-      receive(own[i], pass.level - 1, later(arrival, message_time));
+      receive(child_indices[i], pass.level - 1, later(arrival, message_time));
     }
   }
-  parent.traffic.messages += own.size();
+  parent.traffic.messages += child_indices.size();
 }
 
 void TreeNetwork::State::receive(std::uint32_t aggregator, std::uint32_t level, VirtualTime time) {
-  Parent& own = parents[aggregator];
+  Parent& receiver = parents[aggregator];
   time = availability.after_pauses(aggregator, time, {});
-  if (std::min(own.fails, parents.back().falls_silent) <= time) return;
-  own.received = time;
-  own.falls_silent = std::min(own.fails, parents.back().falls_silent);
-  own.gives_up = std::min(own.falls_silent, wait_s ? later(time, duration_from_seconds(level * *wait_s)) : kNever);
+  if (std::min(receiver.fails, parents.back().falls_silent) <= time) return;
+  receiver.received = time;
+  receiver.falls_silent = std::min(receiver.fails, parents.back().falls_silent);
+  receiver.gives_up =
+      std::min(receiver.falls_silent, wait_s ? later(time, duration_from_seconds(level * *wait_s)) : kNever);
 }
 
 std::size_t TreeNetwork::State::wanted_updates(const Pass& pass, std::size_t participants) const {
@@ -310,31 +311,32 @@ std::size_t TreeNetwork::State::wanted_updates(const Pass& pass, std::size_t par
 }
 
 void TreeNetwork::State::delay_uploads(const Pass& pass, HopTransfers& transfers) {
-  const std::span<const std::uint32_t> own = children_of(transfers.parent);
-  for (std::size_t i = 0; i < own.size(); ++i) {
+  const std::span<const std::uint32_t> child_indices = children_of(transfers.parent);
+  for (std::size_t i = 0; i < child_indices.size(); ++i) {
     MessageFate& drawn = fates[parents[transfers.parent].first + i];
     transfers.arrivals[i] =
-        arrival_of(Direction::to_hub, transfers, i, departure_of(pass, transfers.parent, own[i]), drawn);
+        arrival_of(Direction::to_hub, transfers, i, departure_of(pass, transfers.parent, child_indices[i]), drawn);
     if (drawn.lost) transfers.starts[i] = kNever;
   }
 }
 
 void TreeNetwork::State::break_uploads(const Pass& pass, HopTransfers& transfers) {
   if (pass.level == 1 && !miner_fails_at) return;
-  const std::span<const std::uint32_t> own = children_of(transfers.parent);
-  for (std::size_t i = 0; i < own.size(); ++i) {
+  const std::span<const std::uint32_t> child_indices = children_of(transfers.parent);
+  for (std::size_t i = 0; i < child_indices.size(); ++i) {
     if (transfers.starts[i] == kNever) continue;
-    const VirtualTime fails = pass.level == 1 ? miner_fails_at(transfers.children[i], pass.batch.starts[own[i]])
-                                              : parents[own[i]].falls_silent;
+    const VirtualTime fails = pass.level == 1
+                                  ? miner_fails_at(transfers.children[i], pass.batch.starts[child_indices[i]])
+                                  : parents[child_indices[i]].falls_silent;
     if (fails < std::min(transfers.arrivals[i], transfers.cancelled)) transfers.break_off(i, fails);
   }
 }
 
 void TreeNetwork::State::count_bytes(const HopTransfers& transfers, std::span<const VirtualTime> ends) {
   Parent& parent = parents[transfers.parent];
-  const std::span<const std::uint32_t> own = children_of(transfers.parent);
+  const std::span<const std::uint32_t> child_indices = children_of(transfers.parent);
   CarriedBytes down{parent.stops}, up{parent.stops};
-  for (const std::uint32_t child : own) {
+  for (const std::uint32_t child : child_indices) {
     const Download& download = (transfers.parent < shape.first_of(2) ? of_miners : of_aggregators)[child];
     down.add(parent.received, download.ends, download.bytes);
   }
@@ -350,8 +352,8 @@ void TreeNetwork::State::count_bytes(const HopTransfers& transfers, std::span<co
 
 void TreeNetwork::State::take_updates(const Pass& pass, HopTransfers& transfers) {
   Parent& parent = parents[transfers.parent];
-  const std::span<const std::uint32_t> own = children_of(transfers.parent);
-  const std::size_t wanted = wanted_updates(pass, own.size());
+  const std::span<const std::uint32_t> child_indices = children_of(transfers.parent);
+  const std::size_t wanted = wanted_updates(pass, child_indices.size());
   if (fate) delay_uploads(pass, transfers);
   break_uploads(pass, transfers);
   const std::vector<VirtualTime> ends = transfers.arrivals;
@@ -361,18 +363,19 @@ void TreeNetwork::State::take_updates(const Pass& pass, HopTransfers& transfers)
   note_awaited(transfers, ends);
   count_bytes(transfers, ends);
   std::uint64_t taken = 0;
-  for (std::size_t i = 0; i < own.size(); ++i) {
+  for (std::size_t i = 0; i < child_indices.size(); ++i) {
     if (transfers.arrivals[i] == kNever) {
       if (transfers.starts[i] != kNever) ++parent.traffic.cancelled;
-      if (pass.level > 1) parents[own[i]].has_lost_answer = transfers.starts[i] == kNever;
+      if (pass.level > 1) parents[child_indices[i]].has_lost_answer = transfers.starts[i] == kNever;
       continue;
     }
-    parent.updates += pass.level == 1 ? 1 : parents[own[i]].updates;
-    (pass.level == 1 ? pass.arrivals[own[i]] : parents[own[i]].arrives) = transfers.arrivals[i];
-    if (pass.level == 1 && keeps_response_times) response_times[own[i]] = transfers.arrivals[i] - parent.received;
+    parent.updates += pass.level == 1 ? 1 : parents[child_indices[i]].updates;
+    (pass.level == 1 ? pass.arrivals[child_indices[i]] : parents[child_indices[i]].arrives) = transfers.arrivals[i];
+    if (pass.level == 1 && keeps_response_times)
+      response_times[child_indices[i]] = transfers.arrivals[i] - parent.received;
     ++taken;
-    if (pass.level == 1) own_hops[own[i]].was_taken = true;
-    if (pass.level > 1) parents[own[i]].taken = transfers.arrivals[i];
+    if (pass.level == 1) own_hops[child_indices[i]].was_taken = true;
+    if (pass.level > 1) parents[child_indices[i]].taken = transfers.arrivals[i];
   }
   parent.missing = wanted - taken;
   if (taken > 0 || pass.level == shape.levels())
@@ -381,17 +384,17 @@ void TreeNetwork::State::take_updates(const Pass& pass, HopTransfers& transfers)
 }
 
 void TreeNetwork::State::count_late_updates(std::uint32_t aggregator) {
-  const Parent &own = parents[aggregator], &above = parents[substitute[shape.parent_of(aggregator)]];
-  const auto ended_wait = [](const Parent& one) { return one.missing > 0 && one.gives_up < one.falls_silent; };
-  const auto met_deadline = [&](const Parent& one) { return one.gives_up == parents.back().gives_up; };
-  if (aggregator < shape.first_of(2) && ended_wait(own))
-    lateness.after_wait += std::min(own.missing, own.traffic.cancelled);
-  if (own.arrives != kNever) return;
-  if (own.answers == kNever) {
-    if (met_deadline(own)) lateness.held += own.updates;
-  } else if (!own.has_lost_answer) {
-    if (ended_wait(above)) lateness.after_wait += own.updates;
-    if (met_deadline(above)) lateness.on_the_way += own.updates;
+  const Parent &sender = parents[aggregator], &above = parents[substitute[shape.parent_of(aggregator)]];
+  const auto ended_wait = [](const Parent& node) { return node.missing > 0 && node.gives_up < node.falls_silent; };
+  const auto met_deadline = [&](const Parent& node) { return node.gives_up == parents.back().gives_up; };
+  if (aggregator < shape.first_of(2) && ended_wait(sender))
+    lateness.after_wait += std::min(sender.missing, sender.traffic.cancelled);
+  if (sender.arrives != kNever) return;
+  if (sender.answers == kNever) {
+    if (met_deadline(sender)) lateness.held += sender.updates;
+  } else if (!sender.has_lost_answer) {
+    if (ended_wait(above)) lateness.after_wait += sender.updates;
+    if (met_deadline(above)) lateness.on_the_way += sender.updates;
   }
 }
 
