@@ -16,34 +16,34 @@
 namespace stakemine::privacy {
 namespace {
 
-using EpsilonAtPlace = std::function<double(double)>;
+using EpsilonAtPosition = std::function<double(double)>;
 
 // The polynomial that meets a curve at Chebyshev points, in Newton's form.
 class CurvePiece {
  public:
   static constexpr std::size_t kPoints = 9;
 
-  CurvePiece(const EpsilonAtPlace& curve, double low, double high) : low_(low), high_(high) {
+  CurvePiece(const EpsilonAtPosition& curve, double low, double high) : low_(low), high_(high) {
     for (std::size_t i = 0; i < kPoints; ++i) {
-      places_[i] = point(static_cast<double>(i));
-      differences_[i] = curve(places_[i]);
+      positions_[i] = point(static_cast<double>(i));
+      differences_[i] = curve(positions_[i]);
       for (std::size_t j = 0; j < i; ++j)
-        differences_[i] = (differences_[i] - differences_[j]) / (places_[i] - places_[j]);
+        differences_[i] = (differences_[i] - differences_[j]) / (positions_[i] - positions_[j]);
     }
   }
 
-  [[nodiscard]] double at(double place) const {
+  [[nodiscard]] double at(double position) const {
     double value = 0;
-    for (std::size_t i = kPoints; i-- > 0;) value = differences_[i] + (place - places_[i]) * value;
+    for (std::size_t i = kPoints; i-- > 0;) value = differences_[i] + (position - positions_[i]) * value;
     return value;
   }
 
   // The error is largest halfway between two points.
-  [[nodiscard]] bool follows(const EpsilonAtPlace& curve) const {
+  [[nodiscard]] bool follows(const EpsilonAtPosition& curve) const {
     constexpr double kTolerance = 1e-12;
     for (std::size_t i = 0; i + 1 < kPoints; ++i) {
-      const double place = point(static_cast<double>(i) + 0.5), exact = curve(place);
-      if (!(std::abs(at(place) - exact) <= kTolerance * exact)) return false;
+      const double position = point(static_cast<double>(i) + 0.5), exact = curve(position);
+      if (!(std::abs(at(position) - exact) <= kTolerance * exact)) return false;
     }
     return true;
   }
@@ -54,27 +54,29 @@ class CurvePiece {
   }
 
   double low_, high_;
-  std::array<double, kPoints> places_{}, differences_{};
+  std::array<double, kPoints> positions_{}, differences_{};
 };
 
-// The exposures between two, on a straight line in the rate and the inverse noise. Their place is the sum of both.
+// The exposures between two, on a straight line in the rate and the inverse noise. Their position is the sum of both.
 struct ExposureLine {
   Exposure low, high;
 
-  [[nodiscard]] static double place_of(const Exposure& one) { return one.rate + 1 / one.noise_multiplier; }
+  [[nodiscard]] static double position_of(const Exposure& exposure) {
+    return exposure.rate + 1 / exposure.noise_multiplier;
+  }
 
-  [[nodiscard]] Exposure at(double place) const {
-    const double part = (place - place_of(low)) / (place_of(high) - place_of(low));
+  [[nodiscard]] Exposure at(double position) const {
+    const double part = (position - position_of(low)) / (position_of(high) - position_of(low));
     return {std::lerp(low.rate, high.rate, part),
             1 / std::lerp(1 / low.noise_multiplier, 1 / high.noise_multiplier, part), low.rounds};
   }
 
-  [[nodiscard]] bool rises_through(const Exposure& one) const {
+  [[nodiscard]] bool rises_through(const Exposure& exposure) const {
     constexpr double kRounding = 1e-13;
-    const Exposure on_line = at(place_of(one));
-    return one.rounds == low.rounds && one.noise_multiplier <= low.noise_multiplier &&
-           std::abs(on_line.rate / one.rate - 1) <= kRounding &&
-           std::abs(on_line.noise_multiplier / one.noise_multiplier - 1) <= kRounding;
+    const Exposure on_line = at(position_of(exposure));
+    return exposure.rounds == low.rounds && exposure.noise_multiplier <= low.noise_multiplier &&
+           std::abs(on_line.rate / exposure.rate - 1) <= kRounding &&
+           std::abs(on_line.noise_multiplier / exposure.noise_multiplier - 1) <= kRounding;
   }
 };
 
@@ -93,7 +95,7 @@ class EpsilonList {
       return;
     }
     const ExposureLine line{exposures.front(), exposures.back()};
-    if (std::ranges::all_of(exposures, [&](const Exposure& one) { return line.rises_through(one); })) {
+    if (std::ranges::all_of(exposures, [&](const Exposure& exposure) { return line.rises_through(exposure); })) {
       add_line(exposures);
       return;
     }
@@ -137,12 +139,12 @@ class EpsilonList {
       return;
     }
     const ExposureLine line{exposures.front(), exposures.back()};
-    const double low = ExposureLine::place_of(line.low), high = ExposureLine::place_of(line.high);
+    const double low = ExposureLine::position_of(line.low), high = ExposureLine::position_of(line.high);
     if (low >= high) {
       add_each(exposures);
       return;
     }
-    const EpsilonAtPlace curve = [&](double place) { return computed(line.at(place)); };
+    const EpsilonAtPosition curve = [&](double position) { return computed(line.at(position)); };
     const CurvePiece piece{curve, low, high};
     if (!piece.follows(curve)) {
       add_piece(exposures.first(exposures.size() / 2));
@@ -150,8 +152,8 @@ class EpsilonList {
       return;
     }
     const double highest = computed(line.high);
-    for (const Exposure& one : exposures)
-      epsilons_.push_back(std::clamp(piece.at(ExposureLine::place_of(one)), 0.0, highest));
+    for (const Exposure& exposure : exposures)
+      epsilons_.push_back(std::clamp(piece.at(ExposureLine::position_of(exposure)), 0.0, highest));
     epsilons_.back() = highest;
   }
 

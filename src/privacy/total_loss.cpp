@@ -55,9 +55,10 @@ void TotalLoss::count_weak_sum(const PrivacyAccount& account, std::span<const Mi
 
 std::vector<MinerIndex> TotalLoss::most_exposed(const PrivacyAccount& account) const {
   const auto is_covered_by = [&](MinerIndex miner, MinerIndex other) {
-    const Exposure own = account.published_about(miner), others = account.published_about(other);
-    if (own.rounds == 0) return true;
-    if (own.rate > others.rate || own.rounds > others.rounds || own.noise_multiplier < others.noise_multiplier)
+    const Exposure exposure = account.published_about(miner), others = account.published_about(other);
+    if (exposure.rounds == 0) return true;
+    if (exposure.rate > others.rate || exposure.rounds > others.rounds ||
+        exposure.noise_multiplier < others.noise_multiplier)
       return false;
     std::int64_t lead = 0;  // of the other miner, in sums with at most this much noise
     for (const auto& [share, counts] : weak_sums_) {
