@@ -12,7 +12,8 @@ double parts_of_work(const CheckedRun& run, const Assignment& work) {
   if (!run.costs.is_global_batch()) return 1;
   if (!run.is_asynchronous) return static_cast<double>(run.rounds[work.round - 1].shards);
   const auto& refused = run.population.refused;
-  return static_cast<double>(run.population.size() - std::ranges::count_if(refused, [](auto one) { return one != 0; }));
+  return static_cast<double>(run.population.size() -
+                             std::ranges::count_if(refused, [](auto flag) { return flag != 0; }));
 }
 
 std::optional<double> needed_time_s(const CheckedRun& run, const Assignment& work) {

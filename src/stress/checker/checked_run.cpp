@@ -98,13 +98,13 @@ std::vector<Assignment> take_sums(std::vector<HistoryRow>& rows) {
 // First work that counts is certainly in its miner's sum. A copy may only have confirmed another result.
 void attach_sums(CheckedRun& run) {
   for (CheckedRound& round : run.rounds) {
-    const auto own = std::ranges::equal_range(run.sums, round.number, {}, &Assignment::round);
-    round.sums = {own.begin(), own.end()};
+    const auto sums = std::ranges::equal_range(run.sums, round.number, {}, &Assignment::round);
+    round.sums = {sums.begin(), sums.end()};
     if (round.waits.empty() || run.config.exchange.is_direct()) continue;
     std::set<std::uint32_t> authors;
     for (const Assignment* work : round.waits.front().assignments)
       if (work->outcome == Outcome::counted) authors.insert(work->miner);
-    for (Assignment& sum : own) sum.carries_sum = authors.contains(sum.miner);
+    for (Assignment& sum : sums) sum.carries_sum = authors.contains(sum.miner);
   }
 }
 
@@ -272,10 +272,10 @@ void LawCheck::expect(bool holds, std::string_view rule, const HistoryRow& row, 
 }
 
 void LawCheck::expect_between(double found, double least, double most, std::string_view rule,
-                              const RowPlace& place) const {
+                              const RowLocation& location) const {
   ++report_.exercised[law_];
-  if ((not_after(least, found) && not_after(found, most)) || !has_room(place.round)) return;
-  report_.violations.push_back({law_, rule, place.round, place.miner,
+  if ((not_after(least, found) && not_after(found, most)) || !has_room(location.round)) return;
+  report_.violations.push_back({law_, rule, location.round, location.miner,
                                 fmt::format("found {:.12g}, expected {:.12g}{}", found, least,
                                             least == most ? "" : fmt::format(" to {:.12g}", most))});
 }

@@ -137,13 +137,14 @@ class LawCheck {
  public:
   LawCheck(CheckReport& report, Law law) : report_(report), law_(law) {}
 
-  struct RowPlace {
+  struct RowLocation {
     std::optional<std::uint64_t> round{};
     std::optional<std::uint32_t> miner{};
   };
   /// \param limit is the figure with which the row was compared, if there is one.
   void expect(bool holds, std::string_view rule, const HistoryRow& row, double limit = kNoTime) const;
-  void expect_between(double found, double least, double most, std::string_view rule, const RowPlace& place) const;
+  void expect_between(double found, double least, double most, std::string_view rule,
+                      const RowLocation& location) const;
 
  private:
   [[nodiscard]] bool has_room(std::optional<std::uint64_t> round) const {

@@ -55,8 +55,8 @@ std::vector<LimitEvent> limit_events(const ChunkRound& chunks) {
       events.push_back({work->miner, work->arrived_s, result, work});
     if (chunks.halves(*work) == Known::yes) events.push_back({work->miner, work->ended_s, failure, work});
   }
-  std::ranges::stable_sort(events, {}, [](const LimitEvent& one) {
-    return std::tuple{one.miner, one.time_s, one.kind};
+  std::ranges::stable_sort(events, {}, [](const LimitEvent& event) {
+    return std::tuple{event.miner, event.time_s, event.kind};
   });
   return events;
 }

@@ -23,10 +23,10 @@ std::map<std::uint32_t, ChunkEnds> ends_by_miner(Chunks chunks) {
   std::ranges::sort(chunks, {}, &Assignment::ended_s);
   std::map<std::uint32_t, ChunkEnds> ends;
   for (const Assignment* work : chunks) {
-    ChunkEnds& own = ends[work->miner];
-    (has_arrived(*work) ? own.results_s : own.failures_s).push_back(work->ended_s);
+    ChunkEnds& of_miner = ends[work->miner];
+    (has_arrived(*work) ? of_miner.results_s : of_miner.failures_s).push_back(work->ended_s);
     if (!has_arrived(*work) && work->outcome != Outcome::down)
-      own.first_miss_s = std::min(own.first_miss_s, work->ended_s);
+      of_miner.first_miss_s = std::min(of_miner.first_miss_s, work->ended_s);
   }
   return ends;
 }
@@ -36,7 +36,7 @@ double latest_deadline_s(const ChunkRound& chunks, const Assignment& work) {
   double start_s = work.sent_s;
   if (chunks.rules.prefetch > 0) {
     const std::set<double>& ends_s = chunks.ends_s.at(work.miner);
-    if (const auto own = ends_s.find(work.ended_s); own != ends_s.begin()) start_s = std::max(start_s, *std::prev(own));
+    if (const auto end = ends_s.find(work.ended_s); end != ends_s.begin()) start_s = std::max(start_s, *std::prev(end));
   }
   return std::min(start_s + chunks.run.deadline_s, work.sent_s + (1 + chunks.rules.prefetch) * chunks.run.deadline_s);
 }
@@ -126,17 +126,18 @@ class Attempts {
       add_copy(work, *earlier);
       return;
     }
-    Attempt own{.ended_s = work.ended_s, .is_free = is_free_};
+    Attempt attempt{.ended_s = work.ended_s, .is_free = is_free_};
     if (earlier) {
-      own.sendings = earlier->sendings + (earlier->is_free ? 0 : 1);
+      attempt.sendings = earlier->sendings + (earlier->is_free ? 0 : 1);
       // A backup can also be sent at the very moment at which the chunk ends, and a replica later still.
       const bool may_be_copy =
           replicas() > 0 || (work.sent_s == earlier->ended_s && earlier->copies < backups_at(work.sent_s, *earlier));
-      own.returns = earlier->returns + (may_be_copy || earlier->is_free ? 0 : 1);
-      law_.expect(own.returns <= rules_.reassign && own.sendings < (1 + rules_.reassign) * (1 + replicas() + backups()),
-                  "a chunk returns no more often than allowed", work);
+      attempt.returns = earlier->returns + (may_be_copy || earlier->is_free ? 0 : 1);
+      law_.expect(
+          attempt.returns <= rules_.reassign && attempt.sendings < (1 + rules_.reassign) * (1 + replicas() + backups()),
+          "a chunk returns no more often than allowed", work);
     }
-    earlier = own;
+    earlier = attempt;
   }
 
   void add_copy(const Assignment& work, Attempt& earlier) {
@@ -188,7 +189,7 @@ ChunkRound::ChunkRound(const CheckedRun& its_run, const CheckedRound& its_round)
     for (const std::size_t span : spans.of(*work)) of_spans[span].push_back(work);
   for (const Wait& wait : round.waits)
     for (const Assignment* work : wait.assignments) of_miners[work->miner].push_back(work);
-  for (auto& [miner, own] : of_miners) sort_by_sending(own);
+  for (auto& [miner, miner_chunks] : of_miners) sort_by_sending(miner_chunks);
   if (rules.prefetch > 0)
     for (const HistoryRow& row : round.rows) ends_s[row.miner].insert(row.ended_s);
 }
@@ -228,11 +229,11 @@ Known ChunkRound::is_oldest(const Assignment& work) const {
 std::size_t ChunkRound::failures_in_a_row(std::uint32_t miner, double time_s) const {
   const auto found = ends_of_miners.find(miner);
   if (found == ends_of_miners.end()) return 0;
-  const ChunkEnds& own = found->second;
-  const auto next = std::ranges::lower_bound(own.results_s, time_s);
-  const double since_s = next == own.results_s.begin() ? 0 : *std::prev(next);
-  return static_cast<std::size_t>(std::ranges::upper_bound(own.failures_s, time_s) -
-                                  std::ranges::lower_bound(own.failures_s, since_s));
+  const ChunkEnds& ends = found->second;
+  const auto next = std::ranges::lower_bound(ends.results_s, time_s);
+  const double since_s = next == ends.results_s.begin() ? 0 : *std::prev(next);
+  return static_cast<std::size_t>(std::ranges::upper_bound(ends.failures_s, time_s) -
+                                  std::ranges::lower_bound(ends.failures_s, since_s));
 }
 
 bool ChunkRound::is_in_crash_loop(std::uint32_t miner, double time_s) const {
@@ -247,8 +248,8 @@ bool ChunkRound::may_steal(std::uint32_t miner) const {
 }
 
 void check_ends_of_chunks(const ChunkRound& chunks, const LawCheck& law) {
-  for (const auto& [miner, own] : chunks.of_miners)
-    for (const Assignment* work : own) check_end_of_chunk(chunks, *work, law);
+  for (const auto& [miner, miner_chunks] : chunks.of_miners)
+    for (const Assignment* work : miner_chunks) check_end_of_chunk(chunks, *work, law);
   double needed_until_s = 0;
   for (const Assignment* work : chunks.first_work) {
     check_outcome_of_chunk(chunks, *work, law);

@@ -21,7 +21,7 @@ struct Handling {
 };
 
 void check_load(const CheckedRun& run, const CheckedRound& round, const LawCheck& law) {
-  const LawCheck::RowPlace place{.round = round.number};
+  const LawCheck::RowLocation location{.round = round.number};
   const bool has_head_starts = run.config.protocol.asynchronous && run.config.protocol.asynchronous->grace_s > 0;
   std::vector<Handling> messages;
   double last_s = -kNoTime;
@@ -41,7 +41,7 @@ void check_load(const CheckedRun& run, const CheckedRound& round, const LawCheck
     first_s = std::min(first_s, message.due_s);
     busy_s += run.message_s - 1e-9;  // Each time is rounded to a nanosecond.
     law.expect_between(first_s + busy_s, -kNoTime, message.handled_s, "the coordinator has time for its messages",
-                       place);
+                       location);
   }
 }
 

@@ -108,11 +108,12 @@ std::vector<Cut> list_cuts(const experiment::ExperimentConfig& config, const pro
     ++key.stream;
   };
   for (const auto& outage : faults.hub_outage) add(Cut::Kind::hub, *outage.process.make(), named({}, {}));
-  for (const auto& one : faults.partitions) {
-    std::vector<bool> inside = named(one.groups, one.regions);
-    if (!experiment::leader_options(config) && std::ranges::count(one.regions, experiment::place_of_hub(config)) > 0)
+  for (const auto& partition : faults.partitions) {
+    std::vector<bool> inside = named(partition.groups, partition.regions);
+    if (!experiment::leader_options(config) &&
+        std::ranges::count(partition.regions, experiment::place_of_hub(config)) > 0)
       inside.flip();
-    add(Cut::Kind::partition, *one.process.make(), std::move(inside));
+    add(Cut::Kind::partition, *partition.process.make(), std::move(inside));
   }
   for (const network::FaultWindow& window : faults.loss.windows)
     if (window.rate >= 1)

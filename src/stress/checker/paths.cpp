@@ -99,10 +99,11 @@ class PathCheck {
     double last_s = 0;
     for (const HistoryRow& row : round_.rows)
       if (row.outcome != Outcome::not_needed) last_s = std::max(last_s, row.ended_s);
-    Bounds own;
+    Bounds computing;
     for (const HistoryRow& row : round_.rows)
-      if (row.miner == path_.miner && not_after(last_s, row.ended_s)) own.include(computing_before_cut_s(row));
-    expect(path_.compute_s, {own.least, kNoTime}, "the path ends with the last assignment, and has its computing");
+      if (row.miner == path_.miner && not_after(last_s, row.ended_s)) computing.include(computing_before_cut_s(row));
+    expect(path_.compute_s, {computing.least, kNoTime},
+           "the path ends with the last assignment, and has its computing");
   }
 
   // At a hub, the assignment that decides a wait ends with it. Aggregators and rings go on after that one.

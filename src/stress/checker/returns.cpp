@@ -40,8 +40,8 @@ Periods times_with_chunks_or_probes(const ChunkRound& chunks) {
 // After a missed deadline, only a probe or a heartbeat brings a miner back, and chance may lose any number of these.
 double certainly_heard_until_s(const ChunkRound& chunks, std::uint32_t miner) {
   const CheckedRun& run = chunks.run;
-  const auto own = chunks.ends_of_miners.find(miner);
-  if (!run.has_heartbeats) return own == chunks.ends_of_miners.end() ? kNoTime : own->second.first_miss_s;
+  const auto found = chunks.ends_of_miners.find(miner);
+  if (!run.has_heartbeats) return found == chunks.ends_of_miners.end() ? kNoTime : found->second.first_miss_s;
   return loses_by_chance(run.config.faults) ? 0 : kNoTime;
 }
 
@@ -84,8 +84,8 @@ void check_idle_miners(const ChunkRound& chunks, const LawCheck& law) {
   const Periods of_others = may_park ? times_with_chunks_or_probes(chunks) : times_with_chunks({});
   for (std::uint32_t miner = 0; miner < run.population.size(); ++miner) {
     if (!chunks.takes_part(miner) || !chunks.may_steal(miner)) continue;
-    if (const auto own = chunks.of_miners.find(miner); own != chunks.of_miners.end() && !may_park) {
-      check_idle_miner(chunks, miner, waiting, times_with_chunks(own->second), law);
+    if (const auto found = chunks.of_miners.find(miner); found != chunks.of_miners.end() && !may_park) {
+      check_idle_miner(chunks, miner, waiting, times_with_chunks(found->second), law);
     } else {
       check_idle_miner(chunks, miner, waiting, of_others, law);
     }

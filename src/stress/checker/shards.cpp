@@ -57,7 +57,7 @@ void check_repeated_work(const CheckedRun& run, const LawCheck& law) {
 void check_shards(const CheckedRun& run, const LawCheck& law) {
   if (passes_work_on(run)) check_repeated_work(run, law);
   for (const CheckedRound& round : run.rounds) {
-    const LawCheck::RowPlace place{.round = round.number};
+    const LawCheck::RowLocation location{.round = round.number};
     const auto shards = static_cast<double>(round.shards), lost = static_cast<double>(round.lost_shards);
     const ShardCount counted =
         count_shards(run, round, [](const HistoryRow& row) { return row.outcome == Outcome::counted; });
@@ -68,10 +68,10 @@ void check_shards(const CheckedRun& run, const LawCheck& law) {
                               return row.outcome != Outcome::not_needed;
                             }).with_copies;
       law.expect_between(shards, counted.with_copies / run.most_copies, taken.with_copies,
-                         "a round has the shards of its buffer", place);
+                         "a round has the shards of its buffer", location);
       if (!passes_work_on(run))
         law.expect_between(lost, needed - taken.with_copies, needed - counted.with_copies,
-                           "lost_shards are those that timed out", place);
+                           "lost_shards are those that timed out", location);
       continue;
     }
     const double assigned = count_shards(run, round, [](const HistoryRow&) { return true; }).distinct;
@@ -79,7 +79,8 @@ void check_shards(const CheckedRun& run, const LawCheck& law) {
     // Nothing is sent without miners or without a leader; check_outages() tests that.
     const bool may_be_unsent =
         run.is_dispatched || (round.rows.empty() && (round.is_void || !run.config.faults.churn.empty()));
-    law.expect_between(assigned, may_be_unsent ? 0 : shards, shards, "each shard of a round is in the history", place);
+    law.expect_between(assigned, may_be_unsent ? 0 : shards, shards, "each shard of a round is in the history",
+                       location);
     const double all = may_be_unsent ? shards : assigned;
     // The copies of a result stay counted if its sum is missing.
     const double without_sum =
@@ -93,11 +94,11 @@ void check_shards(const CheckedRun& run, const LawCheck& law) {
             : 0;
     const double uncounted = all - counted.distinct;
     law.expect_between(lost, std::max(uncounted, without_sum), uncounted + without_sum + with_invalid_first,
-                       "lost_shards are those without a counted update", place);
-    if (round.is_void) law.expect_between(shards - lost, 0, 0, "a void round loses all its shards", place);
+                       "lost_shards are those without a counted update", location);
+    if (round.is_void) law.expect_between(shards - lost, 0, 0, "a void round loses all its shards", location);
     law.expect_between(counted.with_copies, counted.distinct,
                        counted.distinct * run.most_copies * run.config.protocol.replication.copies,
-                       "no shard counts more often than it has copies", place);
+                       "no shard counts more often than it has copies", location);
   }
 }
 

@@ -16,8 +16,8 @@ bool may_have_failed(const CheckedRun& run, std::uint32_t miner, double from_s, 
 /// Counts the chunks of one miner at a given time.
 class OpenChunks {
  public:
-  explicit OpenChunks(const Chunks& own) {
-    for (const Assignment* work : own) {
+  explicit OpenChunks(const Chunks& miner_chunks) {
+    for (const Assignment* work : miner_chunks) {
       sent_s_.push_back(work->sent_s);
       ended_s_.push_back(work->ended_s);
       if (work->arrived_s == kNoTime) missed_s_.push_back(work->ended_s);
@@ -53,11 +53,11 @@ bool hears_at_once(const ChunkRound& chunks) {
   return !leader || run.outages[run.population.size() + *leader].paused.first_s(chunks.round.began_s) == kNoTime;
 }
 
-void check_free_miner(const ChunkRound& chunks, std::uint32_t miner, const Chunks& own, double waiting_until_s,
+void check_free_miner(const ChunkRound& chunks, std::uint32_t miner, const Chunks& miner_chunks, double waiting_until_s,
                       const LawCheck& law) {
   const CheckedRun& run = chunks.run;
   const MinerOutages& outages = run.outages[miner];
-  const OpenChunks count{own};
+  const OpenChunks count{miner_chunks};
   const double workers = run.workers_of(miner), start_s = chunks.first_work.front()->sent_s;
   const double until_s = std::min({waiting_until_s, chunks.quorum_s, chunks.round.leader_may_fail_s});
   const auto expect_busy = [&](double time_s, double least) {
@@ -66,7 +66,7 @@ void check_free_miner(const ChunkRound& chunks, std::uint32_t miner, const Chunk
                        {chunks.round.number, miner});
   };
   if (run.is_simulated) expect_busy(start_s, workers);
-  for (const Assignment* work : own)
+  for (const Assignment* work : miner_chunks)
     if (work->arrived_s != kNoTime)
       expect_busy(work->arrived_s, chunks.rules.per_core ? workers - count.missed(work->arrived_s) : 1);
   if (!hears_at_once(chunks)) return;
@@ -95,10 +95,10 @@ void check_somebody_works(const ChunkRound& chunks, double waiting_until_s, cons
   }
 }
 
-void check_busy_miner(const ChunkRound& chunks, const Chunks& own, const LawCheck& law) {
-  const OpenChunks count{own};
-  const double room = chunks.run.workers_of(own.front()->miner) * (1 + chunks.rules.prefetch);
-  for (const Assignment* work : own)
+void check_busy_miner(const ChunkRound& chunks, const Chunks& miner_chunks, const LawCheck& law) {
+  const OpenChunks count{miner_chunks};
+  const double room = chunks.run.workers_of(miner_chunks.front()->miner) * (1 + chunks.rules.prefetch);
+  for (const Assignment* work : miner_chunks)
     law.expect(count.open(work->sent_s) <= room, "a miner gets a chunk only after its response or deadline", *work);
 }
 
@@ -111,9 +111,9 @@ void check_probe_before(const CheckedRun& run, const Assignment& work, const Ass
 
 // Counts the deadlines that a miner has missed since its last result. An absence does not reset this count, because a
 // return earns one more chunk, but no more probes.
-std::uint64_t misses_since_last_result(const ChunkRound& chunks, const Chunks& own) {
+std::uint64_t misses_since_last_result(const ChunkRound& chunks, const Chunks& miner_chunks) {
   std::uint64_t missed = 0;
-  for (const Assignment* work : own) {
+  for (const Assignment* work : miner_chunks) {
     if (work->arrived_s != kNoTime) {
       missed = 0;
     } else if (chunks.is_overdue(*work)) {
@@ -130,12 +130,12 @@ struct MissedChunks {
 };
 
 // Checks that the miner was allowed to get each of its chunks, in view of those that it had missed before.
-MissedChunks check_chunks_after_misses(const ChunkRound& chunks, const Chunks& own, const LawCheck& law) {
+MissedChunks check_chunks_after_misses(const ChunkRound& chunks, const Chunks& miner_chunks, const LawCheck& law) {
   const CheckedRun& run = chunks.run;
   const Assignment* overdue = nullptr;  // the last chunk that it has missed
   std::uint64_t missed = 0, largest_delivered = 0;
   std::uint64_t halvings = 0;  // among these misses; they use no patience
-  for (const Assignment* work : own) {
+  for (const Assignment* work : miner_chunks) {
     // A response that overtakes the overdue chunk ends the series of misses before that chunk.
     if (missed > 0 && work->arrived_s <= overdue->ended_s) missed = 1;
     // It was prefetched, or taken back at once.
@@ -155,11 +155,12 @@ MissedChunks check_chunks_after_misses(const ChunkRound& chunks, const Chunks& o
 
 // Probes are not in the history, but they take time. A miner that has delivered a chunk is fast enough for another one
 // of that size, so the round must not give up shards without waiting for its probes.
-void check_overdue_miner(const ChunkRound& chunks, const Chunks& own, double waiting_until_s, const LawCheck& law) {
+void check_overdue_miner(const ChunkRound& chunks, const Chunks& miner_chunks, double waiting_until_s,
+                         const LawCheck& law) {
   const CheckedRun& run = chunks.run;
-  const auto [overdue, missed, largest_delivered] = check_chunks_after_misses(chunks, own, law);
+  const auto [overdue, missed, largest_delivered] = check_chunks_after_misses(chunks, miner_chunks, law);
   if (waiting_until_s != kNoTime || chunks.may_end_early() || !run.costs.are_equal()) return;
-  const std::uint64_t missed_in_a_row = misses_since_last_result(chunks, own);
+  const std::uint64_t missed_in_a_row = misses_since_last_result(chunks, miner_chunks);
   if (missed > 0 && std::max(missed, missed_in_a_row) < patience_of(run) && overdue->shards <= largest_delivered &&
       !may_have_failed(run, overdue->miner, overdue->sent_s, kNoTime))
     law.expect(not_after(overdue->ended_s + patience_of(run) * run.deadline_s, chunks.round.virtual_time_s),
@@ -183,12 +184,13 @@ double longest_wait_for_miners_s(const CheckedRun& run, const CheckedRound& roun
 
 void check_turns(const ChunkRound& chunks, double waiting_until_s, const LawCheck& law) {
   const CheckedRun& run = chunks.run;
-  for (const auto& [miner, own] : chunks.of_miners) check_busy_miner(chunks, own, law);
+  for (const auto& [miner, miner_chunks] : chunks.of_miners) check_busy_miner(chunks, miner_chunks, law);
   std::map<std::uint32_t, Chunks> first_work;
   for (const Assignment* work : chunks.first_work) first_work[work->miner].push_back(work);
   // The history does not show which core is overdue.
-  for (const auto& [miner, own] : first_work)
-    if (run.workers_of(miner) == 1 && !run.has_heartbeats) check_overdue_miner(chunks, own, waiting_until_s, law);
+  for (const auto& [miner, miner_chunks] : first_work)
+    if (run.workers_of(miner) == 1 && !run.has_heartbeats)
+      check_overdue_miner(chunks, miner_chunks, waiting_until_s, law);
   if (run.has_sized_chunks) {
     check_somebody_works(chunks, waiting_until_s, law);
     return;

@@ -22,7 +22,7 @@ std::string difference_of_merge(const DividedRound& round, std::span<const proto
   const ValueDifference difference =
       ResultComparison{*round.code, round.number, {parts.begin(), parts.end()}}.compare(all, once);
   if (!difference.is_real()) return {};
-  return fmt::format("{}{}, where one `compute` of shards 0 to {} gives {}", difference.found, difference.place,
+  return fmt::format("{}{}, where one `compute` of shards 0 to {} gives {}", difference.found, difference.location,
                      shards - 1, difference.expected);
 }
 
@@ -39,7 +39,7 @@ std::string first_wrong_merge(const DividedRound& round, std::span<const protoco
     if (!found.empty()) difference = std::move(found);
   }
   return fmt::format("The result depends on how the shards are divided. In {}, your `merge` gives {}",
-                     tasks::place_of_work(round.number, parts[wrong - 1]), difference);
+                     tasks::location_of_work(round.number, parts[wrong - 1]), difference);
 }
 
 }  // namespace

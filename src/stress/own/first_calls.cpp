@@ -65,7 +65,7 @@ OverlappedResults overlap_first_calls(const DividedRound& round, unsigned attemp
   std::atomic<unsigned> arrived = 0, finished = 0;
   OverlappedResults all;
   (void)engine::run_jobs(kFirstCallers, kFirstCallers, {}, [&](std::uint64_t thread) {
-    OverlappedResults own;
+    OverlappedResults results;
     meet_other_callers(arrived);
     notes.overlaps = true;
     std::optional<platform::Interleaving> turns;
@@ -76,9 +76,10 @@ OverlappedResults overlap_first_calls(const DividedRound& round, unsigned attemp
       if (call == 0) notes.begin_call(round.number, round.parts[index]);  // Later ones would hide a call that hangs.
       auto result = result_or_exception(round, index);
       if (call == 0) ++finished;
-      if (own.size() < kMostKept && std::ranges::find(own, result) == own.end()) own.push_back(std::move(result));
+      if (results.size() < kMostKept && std::ranges::find(results, result) == results.end())
+        results.push_back(std::move(result));
     }
-    return [&all, own = std::move(own)] { all.insert(all.end(), own.begin(), own.end()); };
+    return [&all, results = std::move(results)] { all.insert(all.end(), results.begin(), results.end()); };
   });
   std::ranges::sort(all);
   return all;
@@ -100,8 +101,8 @@ std::string exception_beside_others(const std::string& fault) {
       fault);
 }
 
-std::string wrong_result_at(const std::string& place) {
-  return race_at(place, "gave a wrong result");
+std::string wrong_result_at(const std::string& location) {
+  return race_at(location, "gave a wrong result");
 }
 
 std::string first_wrong_result(const DividedRound& round, const OverlappedResults& results,
@@ -116,7 +117,7 @@ std::string first_wrong_result(const DividedRound& round, const OverlappedResult
     const ValueDifference difference =
         ResultComparison{code, round.number, {part}}.compare(code.read_result(bytes), code.read_result(serial[index]));
     notes.note_rounding("compute", difference);
-    if (difference.is_real()) return sentence_at(tasks::place_of_work(round.number, part));
+    if (difference.is_real()) return sentence_at(tasks::location_of_work(round.number, part));
   }
   return {};
 }

@@ -31,7 +31,7 @@ using OverlappedResults = std::vector<std::tuple<std::size_t, std::string, std::
 
 /// The sentence on an exception of `compute` that the same call has not thrown alone.
 [[nodiscard]] std::string exception_beside_others(const std::string& fault);
-[[nodiscard]] std::string wrong_result_at(const std::string& place);
+[[nodiscard]] std::string wrong_result_at(const std::string& location);
 
 /// A sentence on the first result that differs from the serial one by more than rounding; empty if none does.
 [[nodiscard]] std::string first_wrong_result(const DividedRound& round, const OverlappedResults& results,

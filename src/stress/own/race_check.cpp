@@ -27,7 +27,7 @@ class RaceSearch {
     }
     notes_.serial_s = 1e-9 * static_cast<double>(now_ns() - began_ns);
     for (std::size_t index = 0; index < expected_.size(); ++index)
-      if (!is_right(*alone, index)) return second_result_at(place(index));
+      if (!is_right(*alone, index)) return second_result_at(location(index));
     if (!round_.code->can_race()) return {};
     std::string mistake = first_wrong_call();
     notes_.overlaps = false;
@@ -37,8 +37,8 @@ class RaceSearch {
  private:
   static constexpr std::uint64_t kNone = ~std::uint64_t{0};
 
-  [[nodiscard]] std::string place(std::size_t index) const {
-    return tasks::place_of_work(round_.number, round_.parts[index]);
+  [[nodiscard]] std::string location(std::size_t index) const {
+    return tasks::location_of_work(round_.number, round_.parts[index]);
   }
   [[nodiscard]] tasks::ShardResult compute(const tasks::ShardCode& code, std::size_t index) const {
     notes_.begin_call(round_.number, round_.parts[index]);
@@ -54,7 +54,7 @@ class RaceSearch {
   }
   [[nodiscard]] std::string mistake_beside_others(const tasks::ShardCode& code, std::size_t index) const {
     try {
-      return is_right(code, index) ? "" : wrong_result_at(place(index));
+      return is_right(code, index) ? "" : wrong_result_at(location(index));
     } catch (const tasks::WorkFault& fault) {
       return exception_beside_others(fault.what());
     }

@@ -48,11 +48,11 @@ std::string find_loss_in_result(const DividedRound& round, CheckNotes& notes) {
       round.number, difference.text());
 }
 
-std::string loss_in_state_at(const std::string& place) {
+std::string loss_in_state_at(const std::string& location) {
   return fmt::format(
       "In {}, your `compute` gave another result on a new copy of your work with the same `state`, as after "
       "`--resume`. `apply` must change only `state`, and the state's `serialize` must list all its members",
-      place);
+      location);
 }
 
 std::string find_loss_in_state(const DividedRound& round, const experiment::ExperimentConfig& config,
@@ -67,7 +67,7 @@ std::string find_loss_in_state(const DividedRound& round, const experiment::Expe
     for (std::string& bytes : serial_results({round.number, resumed.get(), parts}, notes))
       results.emplace_back(results.size(), std::move(bytes), "");
   } catch (const tasks::WorkFault& fault) {
-    return fmt::format("{}. On that copy, {}", loss_in_state_at(notes.place()), fault.what());
+    return fmt::format("{}. On that copy, {}", loss_in_state_at(notes.location()), fault.what());
   }
   return first_wrong_result(original, results, expected, notes, loss_in_state_at);
 }
@@ -143,38 +143,38 @@ class RoundInspector {
 void CheckNotes::begin_call(Round round, const protocol::MinerShards& part) {
   ++steps;
   // The numbers of one call must stay together, and no lock may be held at a crash.
-  if (is_place_taken_.exchange(true)) return;
+  if (is_location_taken_.exchange(true)) return;
   round_ = round;
   miner_ = part.miner;
   first_ = part.shards.first;
   count_ = part.shards.count;
-  is_place_taken_ = false;
+  is_location_taken_ = false;
 }
 
-std::string CheckNotes::place() const {
-  return tasks::place_of_work(round_, {static_cast<MinerIndex>(miner_), {first_, count_}});
+std::string CheckNotes::location() const {
+  return tasks::location_of_work(round_, {static_cast<MinerIndex>(miner_), {first_, count_}});
 }
 
 void CheckNotes::note_rounding(std::string_view function, const ValueDifference& difference) {
   if (difference.kind != ValueDifference::Kind::rounding || is_rounding_taken_.exchange(true)) return;
   std::string text = fmt::format("two calls of your `{}` gave {}", function, difference.text());
-  if (text.size() >= rounding_.size()) text.resize(text.size() - difference.place.size());
+  if (text.size() >= rounding_.size()) text.resize(text.size() - difference.location.size());
   text.copy(rounding_.data(), rounding_.size() - 1);
   has_rounding_ = true;
 }
 
-std::string race_at(const std::string& place, std::string_view what) {
+std::string race_at(const std::string& location, std::string_view what) {
   return fmt::format(
       "In {}, your `compute` {} while other miners computed, but not alone. That is a data race: look for a "
       "`mutable`, static or global variable that it changes",
-      place, what);
+      location, what);
 }
 
-std::string second_result_at(const std::string& place) {
+std::string second_result_at(const std::string& location) {
   return fmt::format(
       "In {}, a second call of your `compute` gave another result. It must depend only on the range and the state, not "
       "on `rand`, the time or earlier calls; or it has a data race, between calls or between the threads of one call",
-      place);
+      location);
 }
 
 WorkVerdict check_rounds_of_work(experiment::ExperimentConfig config, const std::stop_token& stop,

@@ -28,7 +28,7 @@ struct CheckNotes {
   void begin_call(Round round, const protocol::MinerShards& part);
   [[nodiscard]] Round round() const { return round_; }
   /// Of the latest call, such as "round 2, miner 3, shards 10 to 19".
-  [[nodiscard]] std::string place() const;
+  [[nodiscard]] std::string location() const;
 
   /// Keeps the first difference of this kind. \param function such as "compute".
   void note_rounding(std::string_view function, const ValueDifference& difference);
@@ -37,7 +37,7 @@ struct CheckNotes {
 
  private:
   std::atomic<std::uint64_t> round_{1}, miner_{0}, first_{0}, count_{1};
-  std::atomic<bool> is_place_taken_{false}, is_rounding_taken_{false}, has_rounding_{false};
+  std::atomic<bool> is_location_taken_{false}, is_rounding_taken_{false}, has_rounding_{false};
   std::array<char, 256> rounding_{};
 };
 
@@ -49,8 +49,8 @@ struct DividedRound {
 };
 
 /// The sentence about a data race. \param what such as "crashed".
-[[nodiscard]] std::string race_at(const std::string& place, std::string_view what);
-[[nodiscard]] std::string second_result_at(const std::string& place);
+[[nodiscard]] std::string race_at(const std::string& location, std::string_view what);
+[[nodiscard]] std::string second_result_at(const std::string& location);
 
 /// Both return a sentence on the first mistake, without its full stop; empty if there is none. \throws WorkFault
 [[nodiscard]] std::string find_race(const DividedRound& round, double least_s, CheckNotes& notes);

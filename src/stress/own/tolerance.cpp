@@ -106,9 +106,9 @@ double ResultComparison::largest_term(const std::string& pointer) {
   for (std::uint64_t index = 0; index < std::min(kSingleShards, shards_.count); ++index)
     terms.push_back({miner, {shards_.first + index * shards_.count / std::min(kSingleShards, shards_.count), 1}});
   for (const protocol::MinerShards& term : terms)
-    for (const auto& [place, value] : leaves_of(compute_part(code_, round_, term)))
+    for (const auto& [leaf, value] : leaves_of(compute_part(code_, round_, term)))
       if (value.is_number() && std::isfinite(value.number()))
-        largest_[place] = std::max(largest_[place], std::abs(value.number()));
+        largest_[leaf] = std::max(largest_[leaf], std::abs(value.number()));
   return largest_[pointer];
 }
 

@@ -18,11 +18,11 @@ namespace stakemine::stress {
 struct ValueDifference {
   enum class Kind : std::uint8_t { none, rounding, real } kind = Kind::none;
   std::string found{}, expected{};
-  std::string place{};  ///< such as " at /sum/3"; empty if the whole value is one number
+  std::string location{};  ///< such as " at /sum/3"; empty if the whole value is one number
 
   [[nodiscard]] bool is_real() const { return kind == Kind::real; }
   /// Such as "0.5 and 0.25 at /sum/3".
-  [[nodiscard]] std::string text() const { return found + " and " + expected + place; }
+  [[nodiscard]] std::string text() const { return found + " and " + expected + location; }
 };
 
 /// For results of consecutive shards. It may compute some of them, to learn the size of a sum's terms. Not thread-safe.

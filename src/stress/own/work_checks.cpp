@@ -141,7 +141,7 @@ class WorkChecker {
   // Absent unless the child has crashed or hung while calls overlapped.
   [[nodiscard]] std::optional<WorkVerdict> race_in(const platform::ChildEnd& end) const {
     if (!notes_->overlaps || (end.kind != Kind::crashed && (end.kind != Kind::stopped || is_cut_short_))) return {};
-    if (end.kind == Kind::crashed) return WorkVerdict{.mistake = race_at(notes_->place(), "crashed")};
+    if (end.kind == Kind::crashed) return WorkVerdict{.mistake = race_at(notes_->location(), "crashed")};
     return WorkVerdict{
         .mistake = fmt::format(
             "In round {}, your `compute` did not return while other miners computed, but it did alone. That is a "

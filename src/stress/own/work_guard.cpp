@@ -211,17 +211,18 @@ class WatchedCode final : public tasks::ShardCode {
 };
 
 RunningCalls* running_calls_of(const config::Choice<tasks::Task>& task) {
-  const tasks::OwnWorkTask::Options* const own = tasks::own_work_of(task);
-  const auto* const code = own != nullptr ? dynamic_cast<const WatchedCode*>(own->code.get()) : nullptr;
+  const tasks::OwnWorkTask::Options* const own_work = tasks::own_work_of(task);
+  const auto* const code = own_work != nullptr ? dynamic_cast<const WatchedCode*>(own_work->code.get()) : nullptr;
   return code != nullptr ? &code->calls() : nullptr;
 }
 
 }  // namespace
 
 void watch_calls(config::Choice<tasks::Task>& task) {
-  const tasks::OwnWorkTask::Options* const own = tasks::own_work_of(task);
-  if (own != nullptr && own->code != nullptr && own->code->can_race() && running_calls_of(task) == nullptr)
-    tasks::bind_code(task, std::make_shared<WatchedCode>(own->code->copy()));
+  const tasks::OwnWorkTask::Options* const own_work = tasks::own_work_of(task);
+  if (own_work != nullptr && own_work->code != nullptr && own_work->code->can_race() &&
+      running_calls_of(task) == nullptr)
+    tasks::bind_code(task, std::make_shared<WatchedCode>(own_work->code->copy()));
 }
 
 bool has_running_call(const config::Choice<tasks::Task>& task) {
