@@ -42,7 +42,7 @@ std::uint64_t KnownLosses::key_of(std::uint64_t model, std::size_t classes, cons
   return hash_of(std::span{parts});
 }
 
-KnownLosses::LossPlace KnownLosses::place_of(std::uint64_t key, std::span<const double> parameters) {
+KnownLosses::TaggedSlot KnownLosses::tagged_slot_of(std::uint64_t key, std::span<const double> parameters) {
   const std::span<const std::byte> bytes = std::as_bytes(parameters);
   return {.slot = &slots_[hash_bytes(bytes, ~key) & (slots_.size() - 1)], .tag = hash_bytes(bytes, key)};
 }

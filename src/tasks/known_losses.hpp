@@ -34,7 +34,7 @@ class KnownLosses {
   /// Returns the loss of these parameters, and calls `compute` if it is not known. \param key of the model and rows.
   template <class Compute>
   [[nodiscard]] double loss(std::uint64_t key, std::span<const double> parameters, const Compute& compute) {
-    const auto [slot, tag] = place_of(key, parameters);
+    const auto [slot, tag] = tagged_slot_of(key, parameters);
     std::uint64_t bits = slot->bits.load(std::memory_order_relaxed);
     if ((slot->check.load(std::memory_order_relaxed) ^ bits) == tag) return std::bit_cast<double>(bits);
     bits = std::bit_cast<std::uint64_t>(compute());
@@ -50,11 +50,11 @@ class KnownLosses {
     std::atomic<std::uint64_t> bits{0}, check{0};
   };
   /// Slot and tag come from two independent hashes, so a wrong match has a probability of 2^-64.
-  struct LossPlace {
+  struct TaggedSlot {
     Slot* slot;
     std::uint64_t tag;
   };
-  [[nodiscard]] LossPlace place_of(std::uint64_t key, std::span<const double> parameters);
+  [[nodiscard]] TaggedSlot tagged_slot_of(std::uint64_t key, std::span<const double> parameters);
 
   std::vector<Slot> slots_;  // their number is a power of two
 };

@@ -23,8 +23,8 @@ class MinerModels {
     std::span<const double> shared;  ///< [p]
     std::span<double> update;        ///< output
   };
-  /// Writes the update. \param own the model that it trains in place; null: it begins with the shared one.
-  using Train = std::function<void(const learning::OwnModel* own)>;
+  /// Writes the update. \param own_model the model that it trains in place; null: it begins with the shared one.
+  using Train = std::function<void(const learning::OwnModel* own_model)>;
 
   virtual ~MinerModels() = default;
   /// Whether miners keep models between rounds.

@@ -47,12 +47,12 @@ class HolderMatching {
  public:
   HolderMatching(const protocol::Population& miners, const std::vector<std::string>& values)
       : miners_(miners), values_(values), value_of_(values.size(), kNoHolder), miner_of_(value_of_) {
-    MinersByName own;
+    MinersByName by_own_name;
     for (std::uint32_t miner = 0; miner < values.size(); ++miner) {
-      if (has_own_name(miner)) own[miners.names[miner]].push_back(miner);
+      if (has_own_name(miner)) by_own_name[miners.names[miner]].push_back(miner);
       groups_[miners.groups[miners.group[miner]].name].push_back(miner);
     }
-    for (const MinersByName* names : {&own, &groups_}) {
+    for (const MinersByName* names : {&by_own_name, &groups_}) {
       match_keys(*names, [](std::string_view name) { return std::string{name}; });
       match_keys(*names, config::name_key);
       match_keys(*names, short_holder_name);

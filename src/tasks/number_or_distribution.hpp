@@ -27,14 +27,14 @@ class NumberOrDistribution final : public config::Field {
       : Field(name, text, options), members_(members) {}
 
   void read(void* object, const config::Value& value, config::Reader& reader) const override {
-    T& own = *static_cast<T*>(object);
-    config::Quantity quantity = members_.of(own);
+    T& owner = *static_cast<T*>(object);
+    config::Quantity quantity = members_.of(owner);
     Codec::read(quantity, value, options(), reader);
-    own.*members_.distribution = {};
+    owner.*members_.distribution = {};
     if (quantity.is_constant()) {
-      own.*members_.number = quantity.constant();
+      owner.*members_.number = quantity.constant();
     } else {
-      own.*members_.distribution = quantity.distribution();
+      owner.*members_.distribution = quantity.distribution();
     }
   }
   void write(const void* object, config::JsonWriter& writer) const override {

@@ -18,9 +18,9 @@ namespace stakemine::tasks {
                                          const Division& division) {
   Matrix outputs{test.size(), shape.classes};
   learning::ModelScratch scratch;
-  if (const IndexRange own = division.own(); own.size() > 0)
-    model.predict(shape, parameters, test.range(own.begin, own.end), scratch,
-                  std::span{outputs.data}.subspan(own.begin * outputs.columns, own.size() * outputs.columns));
+  if (const IndexRange rows = division.own(); rows.size() > 0)
+    model.predict(shape, parameters, test.range(rows.begin, rows.end), scratch,
+                  std::span{outputs.data}.subspan(rows.begin * outputs.columns, rows.size() * outputs.columns));
   division.share([&](std::size_t row, Archive& archive) { archive.numbers(outputs.row(row)); });
   return outputs;
 }

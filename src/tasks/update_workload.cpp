@@ -19,8 +19,8 @@ namespace {
 
 // The share of the miners with data that take part in a round.
 double participation_of(const UpdateWorkload::Setup& setup) {
-  const auto holders = static_cast<std::uint64_t>(
-      std::ranges::count_if(setup.shards_of_miners, [](const protocol::ShardRange& own) { return own.count > 0; }));
+  const auto holders = static_cast<std::uint64_t>(std::ranges::count_if(
+      setup.shards_of_miners, [](const protocol::ShardRange& shards) { return shards.count > 0; }));
   const auto wanted = setup.training->clients();
   if (!wanted || holders == 0) return 1;
   return std::min(1.0, static_cast<double>(wanted->among(holders)) / static_cast<double>(holders));
@@ -130,9 +130,9 @@ bool UpdateWorkload::remembers_releases() const {
 
 std::span<double> UpdateWorkload::memory_of(MinerIndex miner) {
   if (memory_.empty()) return {};
-  std::vector<double>& own = memory_[miner];
-  if (own.empty()) own.resize(training_memory() + (setup_.compressor.has_residual() ? update_size() : 0));
-  return own;
+  std::vector<double>& memory = memory_[miner];
+  if (memory.empty()) memory.resize(training_memory() + (setup_.compressor.has_residual() ? update_size() : 0));
+  return memory;
 }
 
 void UpdateWorkload::compute(MinerIndex miner, protocol::ShardRange shards, std::span<double> update) {
@@ -145,9 +145,10 @@ void UpdateWorkload::compute_on(const protocol::ModelSnapshot* model, MinerIndex
   const std::size_t of_training = memory.empty() ? 0 : training_memory();
   if (has_control_variates()) earlier_variates_[miner].assign(memory.data(), memory.data() + of_training);
   bool has_learned = false;
-  const auto train = [&](const learning::OwnModel* own) {
-    has_learned = learn(
-        {.miner = miner, .shards = shards, .memory = memory.first(of_training), .own = own, .model = model}, update);
+  const auto train = [&](const learning::OwnModel* own_model) {
+    has_learned =
+        learn({.miner = miner, .shards = shards, .memory = memory.first(of_training), .own = own_model, .model = model},
+              update);
     if (!has_learned) std::ranges::fill(update, 0.0);
   };
   miner_models_->train({.miner = miner, .shards = shards, .shared = parameters_, .update = update}, std::cref(train));

@@ -275,9 +275,9 @@ MergingWorkload::Outcome MergingWorkload::finish() {
   if (costs_ != nullptr) outcome.useful_flop = CostModel::kCoreFlops * times_.useful_s;
   if (times_.merges > 0 && (runs_in_real_time_ || costs_ != nullptr))
     outcome.report.merge_s = times_.merge_s / times_.merges;
-  if (const std::string& place = results_.observed().unequal_at; !place.empty())
+  if (const std::string& location = results_.observed().unequal_at; !location.empty())
     outcome.warnings.push_back(fmt::format(
-        "your `compute` gave two different results in {}; the command `stress` looks for the cause", place));
+        "your `compute` gave two different results in {}; the command `stress` looks for the cause", location));
   if (runs_in_real_time_) report_real_times(outcome);
   return outcome;
 }

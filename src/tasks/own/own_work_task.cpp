@@ -92,13 +92,13 @@ void bind_code(config::Choice<Task>& task, std::shared_ptr<const ShardCode> code
 }
 
 bool assumes_work(const config::Choice<Task>& task) {
-  const OwnWorkTask::Options* const own = own_work_of(task);
-  return own != nullptr && !own->shard_work_flop && !own->costs;
+  const OwnWorkTask::Options* const own_work = own_work_of(task);
+  return own_work != nullptr && !own_work->shard_work_flop && !own_work->costs;
 }
 
 bool may_have_metrics(const config::Choice<Task>& task) {
-  const OwnWorkTask::Options* const own = own_work_of(task);
-  return own != nullptr && (own->code == nullptr || own->code->has_metrics());
+  const OwnWorkTask::Options* const own_work = own_work_of(task);
+  return own_work != nullptr && (own_work->code == nullptr || own_work->code->has_metrics());
 }
 
 bool runs_users_code(const config::Choice<Task>& task) {

@@ -57,7 +57,7 @@ void RoundResults::keep(const MinerShards& part, Entry entry) {
   const std::scoped_lock lock{mutex_};
   Entry& kept = entries_.try_emplace(entries_.end(), key_of(part), Entry{entry.figures, nullptr, entry.busy_s})->second;
   if (kept.figures.hash != entry.figures.hash && observed_.unequal_at.empty())
-    observed_.unequal_at = place_of_work(round_, part);
+    observed_.unequal_at = location_of_work(round_, part);
   largest_bytes_ = std::max({largest_bytes_, entry.figures.bytes, std::uint64_t{1}});
   if (kept.result != nullptr || entry.result == nullptr) return;
   held_bytes_ += entry.figures.bytes;

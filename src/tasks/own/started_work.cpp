@@ -169,8 +169,9 @@ StartedWork start_work(const OwnWorkTask::Options& task, std::uint64_t seed, con
 }
 
 void check_work_options(const config::Choice<Task>& task, std::uint64_t seed, const std::string& file) {
-  const OwnWorkTask::Options* const own = own_work_of(task);
-  if (own != nullptr && own->code != nullptr && (own->options || own->costs)) (void)start_work(*own, seed, file);
+  const OwnWorkTask::Options* const own_work = own_work_of(task);
+  if (own_work != nullptr && own_work->code != nullptr && (own_work->options || own_work->costs))
+    (void)start_work(*own_work, seed, file);
 }
 
 void finish_work(const ShardCode& code, const std::string& folder) {

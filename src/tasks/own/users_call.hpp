@@ -24,19 +24,19 @@ class WorkFault : public RunError {
 };
 
 /// Such as "round 2, miner 3, shards 10 to 19".
-[[nodiscard]] inline std::string place_of_work(Round round, const protocol::MinerShards& part) {
+[[nodiscard]] inline std::string location_of_work(Round round, const protocol::MinerShards& part) {
   return fmt::format("round {}, miner {}, shards {} to {}", round, part.miner, part.shards.first,
                      part.shards.first + part.shards.count - 1);
 }
 
 /// \param round 0 outside the rounds. \param part null on the coordinator. \throws WorkFault, Interrupted
 auto call_users(std::string_view function, Round round, const protocol::MinerShards* part, const auto& call) {
-  const auto place = [&] {
+  const auto location = [&] {
     if (round == 0) return std::string{};
-    return " in " + (part != nullptr ? place_of_work(round, *part) : fmt::format("round {}", round));
+    return " in " + (part != nullptr ? location_of_work(round, *part) : fmt::format("round {}", round));
   };
   const auto fault = [&](const char* what) {
-    return WorkFault{fmt::format("your `{}` threw an exception{}: {}", function, place(), printable(what))};
+    return WorkFault{fmt::format("your `{}` threw an exception{}: {}", function, location(), printable(what))};
   };
   try {
     return call();
@@ -45,7 +45,7 @@ auto call_users(std::string_view function, Round round, const protocol::MinerSha
   } catch (const std::bad_alloc& error) {
     throw OutOfMemory<WorkFault>{fmt::format(
         "the memory ran out during `{}`{} (with a lower /runtime/memory_limit, stakemine holds fewer results): {}",
-        function, place(), printable(error.what()))};
+        function, location(), printable(error.what()))};
   } catch (const std::exception& error) {
     throw fault(error.what());
   } catch (const char* text) {

@@ -41,7 +41,7 @@ double counting_cpu(ProfilePass& pass, const auto& measure) {
   const platform::CpuTimes before = platform::cpu_times();
   const double time_s = measure();
   const platform::CpuTimes after = platform::cpu_times();
-  pass.cpu_s += std::min(time_s, after.own_s - before.own_s) + after.others_s - before.others_s;
+  pass.cpu_s += std::min(time_s, after.thread_s - before.thread_s) + after.others_s - before.others_s;
   return time_s;
 }
 
@@ -184,10 +184,11 @@ class Profiler {
     for (const auto& [shards, bytes] : sizes_) costs_.result_sizes.push_back({shards, bytes});
     costs_.apply_s = middle_of(passes_.at(1), &ProfilePass::apply_s);
     costs_.call_s =
-        std::min(costs_.call_s, middle_of(finest(), [](const ProfilePass& one) { return middle_value(one.ranges_s); }));
+        std::min(costs_.call_s,
+                 middle_of(finest(), [](const ProfilePass& measured) { return middle_value(measured.ranges_s); }));
     std::vector<std::vector<double>> times_s;
-    for (const ProfilePass& one : finest())
-      for (double& time_s : times_s.emplace_back(one.ranges_s)) time_s = std::max(0.0, time_s - costs_.call_s);
+    for (const ProfilePass& measured : finest())
+      for (double& time_s : times_s.emplace_back(measured.ranges_s)) time_s = std::max(0.0, time_s - costs_.call_s);
     costs_.segments_s = segment_times_s(times_s, costs_.shards);
   }
 
@@ -207,10 +208,10 @@ class Profiler {
   [[nodiscard]] std::vector<ProfilePass> fastest_of_each_round() const {
     std::vector<ProfilePass> fastest;
     for (std::size_t index = 0; index < finest().size(); ++index) {
-      ProfilePass one = finest()[index];
-      one.apply_s = passes_.at(1)[index].apply_s;
-      if (one.round > fastest.size()) fastest.push_back(one);
-      if (one.total_s() < fastest.back().total_s()) fastest.back() = one;
+      ProfilePass measured = finest()[index];
+      measured.apply_s = passes_.at(1)[index].apply_s;
+      if (measured.round > fastest.size()) fastest.push_back(measured);
+      if (measured.total_s() < fastest.back().total_s()) fastest.back() = measured;
     }
     return fastest;
   }
