@@ -67,8 +67,8 @@ py::dict predict_table(const std::string& run, const std::string& file, const st
     const report::PredictionTable table = report::predict({.run = run, .rows = rows, .id = id, .threshold = threshold});
     report::write_predictions_csv(csv, table);
     classes = table.trained.classes;
-    const std::string place = file + ": ";
-    for (const std::string& note : table.notes) call.notify()(place + note);
+    const std::string prefix = file + ": ";
+    for (const std::string& note : table.notes) call.notify()(prefix + note);
   });
   return call.with_notes(py::dict("csv"_a = std::move(csv).str(), "classes"_a = classes));
 }
@@ -82,10 +82,11 @@ py::dict diff_folders(const std::string& left, const std::string& right, bool fi
                          call.stop());
   });
   py::list configs, metrics;
-  for (const report::ConfigDifference& one : found.configs)
-    configs.append(py::make_tuple(one.pointer, one.values[0], one.values[1], one.changes_results));
-  for (const report::MetricDifference& one : found.metrics)
-    metrics.append(py::make_tuple(one.path, one.left, one.right, one.relative()));
+  for (const report::ConfigDifference& difference : found.configs)
+    configs.append(
+        py::make_tuple(difference.pointer, difference.values[0], difference.values[1], difference.changes_results));
+  for (const report::MetricDifference& difference : found.metrics)
+    metrics.append(py::make_tuple(difference.path, difference.left, difference.right, difference.relative()));
   return call.with_notes(py::dict("text"_a = text.str(), "differs"_a = found.differs, "configs"_a = configs,
                                   "metrics"_a = metrics, "first_round"_a = found.first_round,
                                   "first_event"_a = found.first_event, "tables"_a = found.tables));
@@ -147,8 +148,8 @@ py::list members_of(const std::string& name) {
 
 py::list configs_beside(const std::string& installed) {
   py::list rows;
-  for (const config::ShippedConfig& one : report::shipped_configs(config::shipped_folder(installed)))
-    rows.append(py::make_tuple(one.name, one.description));
+  for (const config::ShippedConfig& shipped : report::shipped_configs(config::shipped_folder(installed)))
+    rows.append(py::make_tuple(shipped.name, shipped.description));
   return rows;
 }
 

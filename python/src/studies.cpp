@@ -34,10 +34,10 @@ std::vector<config::Override> overrides_in(const py::handle& changes) {
 }
 
 std::vector<config::Value> values_at(const std::string& pointer, const Strings& texts) {
-  const std::string place = pointer + "=";
+  const std::string prefix = pointer + "=";
   std::vector<config::Value> values;
   values.reserve(texts.size());
-  for (const std::string& text : texts) values.push_back(config::Override::parse(place + text).value);
+  for (const std::string& text : texts) values.push_back(config::Override::parse(prefix + text).value);
   return values;
 }
 

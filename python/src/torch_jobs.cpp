@@ -74,7 +74,7 @@ struct CopiedRows {
 };
 
 // The index of the first of these rows among all. Nothing if they are a copy, as the rows of a poisoner are.
-std::optional<std::size_t> place_among(const LabelledRows& all, const LabelledRows& rows) {
+std::optional<std::size_t> index_among(const LabelledRows& all, const LabelledRows& rows) {
   const auto address = [](const LabelledRows& some) {
     return some.visit([](const auto& features) { return std::bit_cast<std::uintptr_t>(features.data); });
   };
@@ -95,7 +95,7 @@ struct JobInput {
 
   static JobInput of(const learning::ModelShape& shape, std::span<const double> values, const LabelledRows& rows,
                      const LabelledRows& all, const learning::ModelContext& context) {
-    const std::optional<std::size_t> first = place_among(all, rows);
+    const std::optional<std::size_t> first = index_among(all, rows);
     return {
         .features = shape.features,
         .classes = shape.classes,
@@ -144,12 +144,12 @@ struct JobTraining {
   CopiedRandom batches{}, noise{}, of_model{};
   std::vector<double> broadcast{}, memory{};
   std::optional<std::uint64_t> steps{};
-  std::optional<CopiedOwnModel> own{};
+  std::optional<CopiedOwnModel> own_model{};
   std::optional<double> record_clip{};
   double noise_multiplier = 0;
 
   void serialize(Archive& archive) {
-    archive(method, miner, round, batches, noise, of_model, broadcast, memory, steps, own, record_clip,
+    archive(method, miner, round, batches, noise, of_model, broadcast, memory, steps, own_model, record_clip,
             noise_multiplier);
   }
 };
@@ -196,13 +196,13 @@ std::unique_ptr<learning::Training> training_from(const std::string& json) {
 
 TorchAnswer train_in_worker(const learning::Model& model, const JobInput& input, const LabelledRows& rows,
                             JobTraining& given) {
-  std::optional<learning::OwnModel> own;
-  if (given.own)
-    own = {.parameters = given.own->parameters,
-           .result = given.own->result,
-           .begin = given.own->begin,
-           .after_steps = given.own->after_steps,
-           .keep = given.own->keep};
+  std::optional<learning::OwnModel> own_model;
+  if (given.own_model)
+    own_model = {.parameters = given.own_model->parameters,
+                 .result = given.own_model->result,
+                 .begin = given.own_model->begin,
+                 .after_steps = given.own_model->after_steps,
+                 .keep = given.own_model->keep};
   const auto training = training_from(given.method);
   TorchAnswer answer{.update = std::vector<double>(training->update_size(input.parameters.size()))};
   learning::ModelScratch scratch;
@@ -216,14 +216,14 @@ TorchAnswer train_in_worker(const learning::Model& model, const JobInput& input,
                             .broadcast = given.broadcast,
                             .memory = given.memory,
                             .steps = given.steps,
-                            .own = own ? &*own : nullptr,
+                            .own = own_model ? &*own_model : nullptr,
                             .record_clip = given.record_clip,
                             .noise_multiplier = given.noise_multiplier,
                             .noise = given.noise.random},
                            scratch, answer.update);
   answer.buffers = input.buffers;
   answer.memory = std::move(given.memory);
-  if (given.own) answer.own_parameters = std::move(given.own->parameters);
+  if (given.own_model) answer.own_parameters = std::move(given.own_model->parameters);
   return answer;
 }
 
@@ -255,7 +255,7 @@ TorchJobs::TorchJobs(py::handle sender, Calls& calls, const LabelledRows& rows, 
 void TorchJobs::compute_update(const learning::LocalTask& task, learning::ModelContext& context,
                                const std::string& place, std::span<double> update) const {
   // This does not compile if LocalTask gets another member, which workers would need too.
-  const auto& [model, shape, parameters, rows, miner, round, random, broadcast, memory, steps, own, record_clip,
+  const auto& [model, shape, parameters, rows, miner, round, random, broadcast, memory, steps, own_model, record_clip,
                noise_multiplier, noise] = task;
   JobTraining training{.method = training_,
                        .miner = miner,
@@ -268,20 +268,20 @@ void TorchJobs::compute_update(const learning::LocalTask& task, learning::ModelC
                        .steps = steps,
                        .record_clip = record_clip,
                        .noise_multiplier = noise_multiplier};
-  if (own != nullptr)
-    training.own = {vector_of<double>(own->parameters), vector_of(own->result), own->begin, own->after_steps,
-                    own->keep};
+  if (own_model != nullptr)
+    training.own_model = {vector_of<double>(own_model->parameters), vector_of(own_model->result), own_model->begin,
+                          own_model->after_steps, own_model->keep};
   const std::string job = bytes_of(
       TorchJob{.input = JobInput::of(shape, parameters, rows, rows_, context), .training = std::move(training)});
   const auto answer = from_bytes<TorchAnswer>(exchange(job, place, context.round));
   std::ranges::copy(answer.update, update.begin());
   std::ranges::copy(answer.buffers, context.buffers.begin());
   std::ranges::copy(answer.memory, memory.begin());
-  if (own != nullptr) std::ranges::copy(answer.own_parameters, own->parameters.begin());
+  if (own_model != nullptr) std::ranges::copy(answer.own_parameters, own_model->parameters.begin());
 }
 
 bool TorchJobs::knows(const LabelledRows& rows) const {
-  return place_among(rows_, rows).has_value();
+  return index_among(rows_, rows).has_value();
 }
 
 learning::Evaluation TorchJobs::evaluate(const learning::ModelShape& shape, std::span<const double> parameters,
