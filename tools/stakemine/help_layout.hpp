@@ -27,7 +27,7 @@ class HelpLayout final : public CLI::Formatter {
     }
     std::string group;
     for (const CLI::App* command :
-         app->get_subcommands([](const CLI::App* one) { return !one->get_group().empty(); })) {
+         app->get_subcommands([](const CLI::App* subcommand) { return !subcommand->get_group().empty(); })) {
       if (std::exchange(group, command->get_group()) != command->get_group()) commands += "\n" + group + ":\n";
       const std::string description = command->get_description();
       commands += row(command->get_name(), description.substr(0, description.find('\n')), kCommandColumn);
@@ -73,8 +73,8 @@ class HelpLayout final : public CLI::Formatter {
   std::string value_of(const CLI::Option* option) const {
     std::string text = make_option_opts(option);
     const std::string in_brackets = " [" + option->get_default_str() + "] ";
-    if (const std::size_t place = text.find(in_brackets); place != std::string::npos)
-      text.replace(place, in_brackets.size(), "=" + option->get_default_str());
+    if (const std::size_t position = text.find(in_brackets); position != std::string::npos)
+      text.replace(position, in_brackets.size(), "=" + option->get_default_str());
     return text;
   }
 

@@ -29,9 +29,9 @@ int launch_study(StudyArguments& arguments, const std::function<int()>& command)
   if (!arguments.quiet) (void)std::fputs(ranks.describe_binding().c_str(), stderr);
   study::StudyRanks::current() = &ranks;
   const int status = ranks.run([&] {
-    const int own = command();
+    const int rank_status = command();
     if (!ranks.is_first()) ranks.send(0, "");  // If the first rank has a further batch, it must not wait for this one.
-    return own;
+    return rank_status;
   });
   study::StudyRanks::current() = nullptr;
   return status;
