@@ -63,9 +63,10 @@ void print_speeds() {
                           {"gradient after relu, skipped products counted",
                            [&] { outer_products(x, half_zero.data(), kOutputs, {out.data()}); }}};
   for (int turn = 0; turn < 200; ++turn)
-    for (Case& one : cases) one.gflops = std::max(one.gflops, measure_gflops(one.work));
-  for (const Case& one : cases)
-    fmt::print("{:4.0f} GFLOP/s {:4.0f} %  {}\n", one.gflops, 100 * one.gflops / cases.front().gflops, one.name);
+    for (Case& kernel : cases) kernel.gflops = std::max(kernel.gflops, measure_gflops(kernel.work));
+  for (const Case& kernel : cases)
+    fmt::print("{:4.0f} GFLOP/s {:4.0f} %  {}\n", kernel.gflops, 100 * kernel.gflops / cases.front().gflops,
+               kernel.name);
 }
 
 }  // namespace

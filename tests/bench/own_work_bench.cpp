@@ -23,11 +23,11 @@ constexpr int kRounds = 30, kMiners = 64, kCentres = 16, kRepetitions = 5;
 
 template <class Work>
 auto simulated(const Work& work, std::uint64_t miners, int rounds, const std::string& clock, int threads) {
-  const stakemine::OwnWork own{work};
+  const stakemine::OwnWork own_work{work};
   const std::string text = fmt::format(
       R"({{"seed": 1, "rounds": {}, "miners": [{{"count": {}}}], "runtime": {{"clock": "{}", "threads": {}}}}})",
       rounds, miners, clock, threads);
-  return own.state_of(stakemine::experiment::simulate(stakemine::experiment::read_config_text(text, "bench")));
+  return own_work.state_of(stakemine::experiment::simulate(stakemine::experiment::read_config_text(text, "bench")));
 }
 
 // Both sides run the same machine code.

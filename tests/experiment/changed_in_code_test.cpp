@@ -94,12 +94,12 @@ TEST_F(ChangedInCode, ARunEqualsThatOfItsStoredConfig) {
     Config config = bases[trial % 2];  // NOLINT(misc-const-correctness): the changes take it by reference
     for (std::uint64_t step = 0; step <= trial % 5; ++step)
       kLegalChanges[random.below(std::size(kLegalChanges))](config);
-    const RunResult own = simulate(config);
-    EXPECT_THAT(own.summary.warnings, testing::Not(Contains(HasSubstr("set in code")))) << trial;
+    const RunResult changed = simulate(config);
+    EXPECT_THAT(changed.summary.warnings, testing::Not(Contains(HasSubstr("set in code")))) << trial;
     for (const std::string& text : {resolved_text(config), resolved_text(completed(config))}) {
       const RunResult stored = simulate(read_config_text(text, "stored.json"));
-      ASSERT_EQ(own.summary.digest, stored.summary.digest) << trial << text;
-      ASSERT_EQ(own.parameters, stored.parameters) << trial;
+      ASSERT_EQ(changed.summary.digest, stored.summary.digest) << trial << text;
+      ASSERT_EQ(changed.parameters, stored.parameters) << trial;
     }
   }
 }
@@ -138,9 +138,9 @@ TEST_F(ChangedInCode, WhatCannotRunIsAUserError) {
       {"/incentives/reward",
        [](Config& c) { c.incentives.reward = incentive::RewardRule::family().choose("consensus"); }},
   };
-  for (const auto& one : cases)
-    EXPECT_THAT([&] { run_three(one.second); },
-                testing::ThrowsMessage<UserError>(HasSubstr(fmt::format("three.json: {}", one.first))));
+  for (const auto& mistake : cases)
+    EXPECT_THAT([&] { run_three(mistake.second); },
+                testing::ThrowsMessage<UserError>(HasSubstr(fmt::format("three.json: {}", mistake.first))));
 }
 
 TEST_F(ChangedInCode, WhatIsIllegalButRunsGetsAWarning) {

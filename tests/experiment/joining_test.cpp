@@ -138,8 +138,8 @@ TEST_F(Joining, PooledEqualsARunWithOneMiner) {
   for (const Changes& method : methods()) {
     SCOPED_TRACE(testing::PrintToString(method));
     const RunResult run = compared(method);
-    const RunResult one = one_miner(table("", "all"), method + batch_of_all(method, run));
-    const learning::HolderScores& wanted = one.miners.holders.at(0);
+    const RunResult single_miner = one_miner(table("", "all"), method + batch_of_all(method, run));
+    const learning::HolderScores& wanted = single_miner.miners.holders.at(0);
     EXPECT_NEAR(pooled_loss(run), wanted.loss.value_or(-1), 1e-7);
     const JoiningReport report = report_of(run);
     EXPECT_NEAR(report.all.pooled.value_or(-1), (report.measure == "auc" ? wanted.auc : wanted.rmse).value_or(-2),
@@ -236,10 +236,10 @@ TEST(JoiningWithoutAColumn, PooledEqualsOneMinerWithTheSamePlacement) {
     const RunResult run = small_network::run_with(changes + Changes{"/task/compare=true"});
     std::uint64_t batch = 0;
     for (const learning::HolderScores& holder : run.miners.holders) batch += std::min<std::uint64_t>(16, holder.rows);
-    const RunResult one = small_network::run_with(
+    const RunResult single_miner = small_network::run_with(
         changes + Changes{"/miners/0/count=1", fmt::format("/task/training/batch_size={}", batch)});
     EXPECT_EQ(report_of(run).all.test_rows, 400U);
-    EXPECT_NEAR(pooled_loss(run), one.rounds.back()["test_loss"].value_or(-1), kRounding) << placement;
+    EXPECT_NEAR(pooled_loss(run), single_miner.rounds.back()["test_loss"].value_or(-1), kRounding) << placement;
   }
 }
 

@@ -25,12 +25,12 @@ constexpr const char* kConfig = R"({
 TEST(LargeRun, DoesNotDependOnThreads) {
   ExperimentConfig config = read_config_text(kConfig, "test.json");
   config.runtime.threads = 1;
-  const RunResult one = simulate(config);
+  const RunResult single_thread = simulate(config);
   config.runtime.threads = 4;
   const RunResult many = simulate(config);
-  EXPECT_GT(one.rounds.back()["accepted_results"].value(), 8192);
-  EXPECT_EQ(one.summary.digest, many.summary.digest);
-  EXPECT_EQ(one.summary.metrics, many.summary.metrics);
+  EXPECT_GT(single_thread.rounds.back()["accepted_results"].value(), 8192);
+  EXPECT_EQ(single_thread.summary.digest, many.summary.digest);
+  EXPECT_EQ(single_thread.summary.metrics, many.summary.metrics);
 }
 
 }  // namespace

@@ -43,8 +43,8 @@ TEST(Pairs, CompressionFollowsTheNoise) {
   EXPECT_EQ(epsilon_of(both), epsilon_of(run_with(noise_by_miners())));
   EXPECT_EQ(both.summary.bytes, run_with(compressed).summary.bytes);
   EXPECT_GT(both.summary.test_accuracy.value_or(kAbsent), 0.85);
-  const RunResult one = run_with(noise_by_miners() + compressed + Changes{"/rounds=1", "/miners/0/count=1"});
-  EXPECT_EQ(std::ranges::count_if(one.parameters, [](double parameter) { return parameter != 0; }), 3);
+  const RunResult single_miner = run_with(noise_by_miners() + compressed + Changes{"/rounds=1", "/miners/0/count=1"});
+  EXPECT_EQ(std::ranges::count_if(single_miner.parameters, [](double parameter) { return parameter != 0; }), 3);
 }
 
 TEST(Pairs, RobustRulesGetNoisyUpdates) {

@@ -146,11 +146,11 @@ TEST(Ranking, PaysMinersOutsideTheSampleByTheirRanks) {
 }
 
 TEST(Ranking, RefusesOwnDataWhereItCannotBeTested) {
-  const Changes own = ranking(R"(, "own_data": {})");
-  EXPECT_THAT(refusal_of(own + Changes{"/validators/0/evaluation=similarity"}), HasSubstr("own_data"));
-  EXPECT_THAT(refusal_of(own + Changes{R"(/task={"type": "synthetic"})"}), HasSubstr("own_data"));
-  EXPECT_THAT(refusal_of(own + central_data() + asynchronous(3)), HasSubstr("own_data"));
-  EXPECT_EQ(refusal_of(own + central_data()), "none");
+  const Changes with_own_data = ranking(R"(, "own_data": {})");
+  EXPECT_THAT(refusal_of(with_own_data + Changes{"/validators/0/evaluation=similarity"}), HasSubstr("own_data"));
+  EXPECT_THAT(refusal_of(with_own_data + Changes{R"(/task={"type": "synthetic"})"}), HasSubstr("own_data"));
+  EXPECT_THAT(refusal_of(with_own_data + central_data() + asynchronous(3)), HasSubstr("own_data"));
+  EXPECT_EQ(refusal_of(with_own_data + central_data()), "none");
 }
 
 TEST(BestRated, NeedsYumaAndSingleUpdates) {

@@ -304,13 +304,13 @@ TEST(TrainingSettings, DependOnNoThreadCountAndSurviveTheResolvedConfig) {
       two_classes() + Changes{R"(/task/threshold={"sensitivity": "80 %"})", "/task/class_weights=balanced",
                               "/stop_when=round >= 4", "/task/training/clients_per_round=33.3 %",
                               "/task/training/batch_share=0.3"};
-  const RunResult one = run_with(all);
+  const RunResult single_thread = run_with(all);
   const RunResult three =
       simulate(read_config_text(resolved_text(config_with(all + Changes{"/runtime/threads=3"})), "a"));
-  EXPECT_EQ(one.summary.rounds, 4U);
-  EXPECT_EQ(three.summary.digest, one.summary.digest);
-  EXPECT_EQ(scores_of(three).threshold, scores_of(one).threshold);
-  EXPECT_NEAR(scores_of(one).figures.sensitivity, 0.8, 0.1);
+  EXPECT_EQ(single_thread.summary.rounds, 4U);
+  EXPECT_EQ(three.summary.digest, single_thread.summary.digest);
+  EXPECT_EQ(scores_of(three).threshold, scores_of(single_thread).threshold);
+  EXPECT_NEAR(scores_of(single_thread).figures.sensitivity, 0.8, 0.1);
 }
 
 TEST(TrainingSettings, ThoseThatDoNotFitAreRefusedBeforeTheRun) {

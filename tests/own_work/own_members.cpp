@@ -50,7 +50,8 @@ struct Root final : stake::Weighting {
   explicit Root(const Options& given) : options(given) {}
   void do_weigh(In stakes, Out weights) const override {
     std::vector<double> roots;
-    for (const std::uint64_t one : stakes) roots.push_back(std::pow(static_cast<double>(one), 1 / options.degree));
+    for (const std::uint64_t amount : stakes)
+      roots.push_back(std::pow(static_cast<double>(amount), 1 / options.degree));
     stake::round_weights(roots, weights);
   }
   Options options;
@@ -71,7 +72,7 @@ struct Moody final : incentive::RewardRule {
 
 struct Floor final : stake::Apportionment {
   void do_apportion(std::uint64_t seats, In weights, const stake::Draw& /*draw*/, Out out) const override {
-    for (std::uint64_t& one : out) one = seats / weights.size();
+    for (std::uint64_t& share : out) share = seats / weights.size();
   }
 };
 struct Nobody final : stake::Weighting {

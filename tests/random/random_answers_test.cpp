@@ -70,7 +70,7 @@ class RandomAnswers : public testing::Test {
       --networks;
       const Json advice = read_json(path("scale") / "advice.json");
       double most = 1;
-      for (const Json& one : advice) most = std::max(most, one.value("times_as_fast", 1.0));
+      for (const Json& entry : advice) most = std::max(most, entry.value("times_as_fast", 1.0));
       const double share = most / planted->gain;
       least_share = std::min(least_share, share);
       EXPECT_GE(share, kLeastShare) << "case " << number << ": lifting " << planted->field << " gains " << planted->gain

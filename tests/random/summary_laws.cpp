@@ -97,9 +97,9 @@ void check_pay(const Json& summary, Numbers& miners, std::vector<std::string>& b
     return total;
   };
   const double sources = sum({"opening", "emitted"});
-  const double places = sum({"balances", "vesting", "staked", "unbonding", "treasury", "recycled", "burned"});
-  if (std::abs(sources - places) > 1e-12 * sources)
-    broken.push_back(fmt::format("the ledger had {} units, but holds {}", sources, places));
+  const double holdings = sum({"balances", "vesting", "staked", "unbonding", "treasury", "recycled", "burned"});
+  if (std::abs(sources - holdings) > 1e-12 * sources)
+    broken.push_back(fmt::format("the ledger had {} units, but holds {}", sources, holdings));
   const double rewards = std::accumulate(miners["reward"].begin(), miners["reward"].end(), 0.0);
   if (rewards > sum({"paid"}) * (1 + kLawRounding))
     broken.push_back(fmt::format("miners earned {} units, but only {} were paid", rewards, sum({"paid"})));

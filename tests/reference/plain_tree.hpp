@@ -137,7 +137,8 @@ class PlainRound {
 
   void stop(std::size_t index) {
     states_[index].waits = false;
-    std::erase_if(in_transit_, [&](const Message& one) { return (is_answer(one) ? one.to : one.from) == index; });
+    std::erase_if(in_transit_,
+                  [&](const Message& message) { return (is_answer(message) ? message.to : message.from) == index; });
   }
 
   void answer(std::size_t index) {

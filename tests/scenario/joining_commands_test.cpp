@@ -50,9 +50,10 @@ std::vector<Patient> patients() {
 // \param form has {0} for the hospital, then age, pulse, sex and died. \param only empty: all hospitals.
 std::string table(std::string_view form, std::string_view only = "") {
   std::string text = fmt::format(fmt::runtime(form), "hospital", "age", "pulse", "sex", "died") + "\n";
-  for (const Patient& one : patients())
-    if (only.empty() || one.hospital == only)
-      text += fmt::format(fmt::runtime(form), one.hospital, one.age, one.pulse, one.sex, one.died) + "\n";
+  for (const Patient& patient : patients())
+    if (only.empty() || patient.hospital == only)
+      text += fmt::format(fmt::runtime(form), patient.hospital, patient.age, patient.pulse, patient.sex, patient.died) +
+              "\n";
   return text;
 }
 

@@ -59,9 +59,9 @@ std::vector<double> plain_incentives(const std::vector<double>& stakes, Columns 
   for (std::size_t row = 0; row < record["weight"].size(); ++row)
     weights[static_cast<std::size_t>(record["validator"][row])][static_cast<std::size_t>(record["miner"][row])] =
         record["weight"][row];
-  for (std::vector<double>& own : weights) {
-    const double total = sum(own);
-    for (double& weight : own) weight /= total;
+  for (std::vector<double>& of_validator : weights) {
+    const double total = sum(of_validator);
+    for (double& weight : of_validator) weight /= total;
   }
   std::vector<double> incentives(miners);
   for (std::size_t miner = 0; miner < miners; ++miner) {

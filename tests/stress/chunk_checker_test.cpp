@@ -196,7 +196,7 @@ TEST_F(QueueChecker, CatchesCopiesThatShareOneDeadline) {
 TEST_F(QueueChecker, TellsChunksFromCopiesInAVoidRound) {
   add_copies();
   changes_.insert(changes_.end(), {R"(/validators=[{"count": 4}])", R"(/consensus={"type": "quorum", "leader": {}})"});
-  for (HistoryRow& one : tables_.history) one.outcome = lost;
+  for (HistoryRow& history_row : tables_.history) history_row.outcome = lost;
   tables_.rounds[0] = {.virtual_time_s = 9, .shards = 4, .lost_shards = 4, .leader = 0};
   tables_.miners[0].reward = tables_.miners[1].reward = 0;
   expect_sound();

@@ -34,8 +34,9 @@ class RoundChecker : public testing::Test {
     return lines;
   }
   void expect_sound() const { EXPECT_THAT(violations(), testing::IsEmpty()); }
-  void expect_caught(const std::string& place, const std::string& rule) const {
-    EXPECT_THAT(violations(), testing::Contains(testing::AllOf(testing::StartsWith(place), testing::HasSubstr(rule))));
+  void expect_caught(const std::string& location, const std::string& rule) const {
+    EXPECT_THAT(violations(),
+                testing::Contains(testing::AllOf(testing::StartsWith(location), testing::HasSubstr(rule))));
   }
   HistoryRow& row(std::size_t index) { return tables_.history[index]; }
 

@@ -95,7 +95,8 @@ std::vector<double> absolute_errors(const std::vector<Point>& points, double Poi
 }
 
 void print_errors(const std::string& kind, const std::vector<Point>& points) {
-  const auto worst = std::ranges::max(points, {}, [](const Point& one) { return std::abs(one.error(&Point::tcp_s)); });
+  const auto worst =
+      std::ranges::max(points, {}, [](const Point& point) { return std::abs(point.error(&Point::tcp_s)); });
   fmt::print("{:15} {:2} points: median error {:4.1f} % without TCP, {:4.1f} % with; worst {:.3g} s for {:.3g} s\n",
              kind, points.size(), 100 * statistics::median(absolute_errors(points, &Point::plain_s)),
              100 * statistics::median(absolute_errors(points, &Point::tcp_s)), worst.tcp_s, worst.measured_s);

@@ -111,11 +111,11 @@ void splitting_a_stake_changes_nothing(const LawCase& law_case) {
   const std::uint64_t number = law_case.number;
   const auto compare = [&](Json config, const char* behavior) {
     config["miners"].push_back({{"name", "owner"}, {"stake", 24}, {"behavior", behavior}});
-    const LawRun one = law_case.runner.run("one-identity", config);
+    const LawRun single = law_case.runner.run("one-identity", config);
     config["miners"].back()["identities"] = 2 + number % 3;
     const LawRun several = law_case.runner.run("identities", config);
-    expect_same_training(one, several);
-    expect_near("the owner's pay", one.sum_of("owner", "reward"), several.sum_of("owner", "reward"), kRoundedPay);
+    expect_same_training(single, several);
+    expect_near("the owner's pay", single.sum_of("owner", "reward"), several.sum_of("owner", "reward"), kRoundedPay);
   };
   Json working = skewed_network(law_case), attacked = working;
   working["task"]["placement"] = {{"type", "coordinator"}, {"shards", 100}};

@@ -21,7 +21,7 @@ bool is_over(const Call& call) {
 // A message spends its latency at once, but gets no bandwidth before the earlier ones have arrived. One that has not
 // left by the end of its call is dropped. Returns whether it has arrived.
 bool send_in_order(Call& call, Connection& connection, sg::Host* from, sg::Host* to, std::uint64_t bytes) {
-  const Connection own = sg::Semaphore::create(0), before = std::exchange(connection, own);
+  const Connection current = sg::Semaphore::create(0), before = std::exchange(connection, current);
   sg::this_actor::sleep_for(call.node->latency_s);
   if (before != nullptr) before->acquire();
   if (!call.is_stopped) {
@@ -31,7 +31,7 @@ bool send_in_order(Call& call, Connection& connection, sg::Host* from, sg::Host*
     call.senders = {sender};
     sender->join();
   }
-  own->release();
+  current->release();
   return !call.is_stopped;
 }
 

@@ -194,7 +194,8 @@ class ChunkRound {
   }
 
   void take_response() {
-    const auto found = std::ranges::min_element(open_, {}, [](const Copy& one) { return one.call->arrived_s; });
+    const auto found =
+        std::ranges::min_element(open_, {}, [](const Copy& candidate) { return candidate.call->arrived_s; });
     const Copy copy = *found;  // NOLINT(performance-unnecessary-copy-initialization): the original is erased.
     open_.erase(found);
     if (copy.chunk != nullptr) {

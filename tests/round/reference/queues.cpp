@@ -41,12 +41,12 @@ bool Queues::has_own_shards(const Node& miner) {
 
 // A miner takes the beginning of its own queue, or the end of the longest one or of a chunk that has returned.
 Chunk* Queues::cut(const Node& miner, std::uint64_t most_shards) {
-  Queue& own = own_queue(miner);
-  Queue* from = &own;
+  Queue& home = own_queue(miner);
+  Queue* from = &home;
   for (Queue& other : queues_)
-    if (own.shards.count == 0 && may_take(miner, other) && other.shards.count > from->shards.count) from = &other;
+    if (home.shards.count == 0 && may_take(miner, other) && other.shards.count > from->shards.count) from = &other;
   if (std::min(most_shards, from->shards.count) == 0) return nullptr;
-  const bool takes_beginning = from == &own && (own.miner != nullptr || from == &queues_.front());
+  const bool takes_beginning = from == &home && (home.miner != nullptr || from == &queues_.front());
   // A queue may continue at shard 0, but a chunk does not.
   const std::uint64_t all = network_.shard_flops.size(), first = from->shards.first;
   const std::uint64_t end = (first + from->shards.count - 1) % all + 1;
@@ -54,7 +54,7 @@ Chunk* Queues::cut(const Node& miner, std::uint64_t most_shards) {
   from->shards.count -= count;
   chunks_.push_back({{takes_beginning ? first : end - count, count}, from->returns, network_.copies - 1});
   chunks_.back().failed = from->failed;
-  if (takes_beginning) own.shards.first = (first + count) % all;
+  if (takes_beginning) home.shards.first = (first + count) % all;
   return &chunks_.back();
 }
 
@@ -64,11 +64,11 @@ Chunk* Queues::take(const Node& miner, std::uint64_t most_shards, std::size_t op
       if (chunk.is_open() && !chunk.holders.contains(&miner) && is_wanted(chunk)) return &chunk;
     return nullptr;
   };
-  Chunk* chunk = oldest([](const Chunk& one) { return one.unsent_replicas > 0; });
+  Chunk* chunk = oldest([](const Chunk& candidate) { return candidate.unsent_replicas > 0; });
   if (chunk != nullptr) --chunk->unsent_replicas;
   if (chunk == nullptr) chunk = cut(miner, most_shards);
   if (chunk == nullptr && open == 0 && !shards_wait()) {
-    chunk = oldest([this](const Chunk& one) { return one.backups < network_.backups; });
+    chunk = oldest([this](const Chunk& candidate) { return candidate.backups < network_.backups; });
     if (chunk == nullptr) return nullptr;
     ++chunk->backups;
     chunk->with_backup.insert(&miner);

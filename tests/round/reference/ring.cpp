@@ -38,10 +38,10 @@ class RingAttempt {
     std::vector<Steps> boxes(open_, Steps(2 * (open_ - 1)));
     for (Steps& steps : boxes) std::ranges::generate(steps, new_mailbox);
     const std::uint64_t bytes = network.update_bytes / open_;
-    for (std::size_t place = 0; place < open_; ++place) {
-      Member* const member = members[place];
+    for (std::size_t position = 0; position < open_; ++position) {
+      Member* const member = members[position];
       member->arrived_s = kNever;
-      const auto code = [=, in = boxes[place], out = boxes[(place + 1) % open_], finished = finished_] {
+      const auto code = [=, in = boxes[position], out = boxes[(position + 1) % open_], finished = finished_] {
         try {
           pass_pieces(*member, in, out, bytes);
         } catch (const simgrid::NetworkFailureException&) {

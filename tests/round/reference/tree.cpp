@@ -31,10 +31,10 @@ std::vector<Range> shards_below(const Network& network, Position node) {
 }
 
 // The work of an aggregator or of the coordinator. Returns whether it responds.
-bool aggregate(const Network& network, std::size_t round, Position parent, Call& own) {
+bool aggregate(const Network& network, std::size_t round, Position parent, Call& parent_call) {
   Caller caller{network};
   const std::vector<Position> children = children_of(network, parent);
-  own.below.resize(children.size());
+  parent_call.below.resize(children.size());
   for (const std::size_t index : sending_order(round, children.size())) {
     const Position child = children[index];
     const Node& node = nodes_of(network, child.level)[child.index];
@@ -44,41 +44,42 @@ bool aggregate(const Network& network, std::size_t round, Position parent, Call&
       sg::this_actor::sleep_for(network.message_s);
       return true;
     };
-    own.below[index] = child.level == 0 ? caller.call_miner(node, {node.shards})
-                                        : caller.call(node, shards_below(network, child), work);
+    parent_call.below[index] = child.level == 0 ? caller.call_miner(node, {node.shards})
+                                                : caller.call(node, shards_below(network, child), work);
   }
   const bool is_coordinator = parent.level > network.levels.size();
   const double limit_s =
       now_s() + (is_coordinator ? network.deadline_s : static_cast<double>(parent.level) * network.wait_s);
-  const double fails_s = own.node->fails_s(now_s());
-  const std::size_t needed = parent.level == 1 ? quorum_of(network, own.below.size()) : own.below.size();
+  const double fails_s = parent_call.node->fails_s(now_s());
+  const std::size_t needed =
+      parent.level == 1 ? quorum_of(network, parent_call.below.size()) : parent_call.below.size();
   std::size_t updates = 0;
   while (updates < needed && caller.next_response(std::min(limit_s, fails_s))) ++updates;
   if (updates < needed && fails_s < limit_s) {
-    end_calls(own.below, "lost");
+    end_calls(parent_call.below, "lost");
     return false;
   }
-  end_calls(own.below, updates == needed ? "not_needed" : "late");
-  own.response_bytes = updates > 0 ? network.update_bytes : 0;
+  end_calls(parent_call.below, updates == needed ? "not_needed" : "late");
+  parent_call.response_bytes = updates > 0 ? network.update_bytes : 0;
   return updates > 0 || parent.level == network.levels.size();
 }
 
-// An update has the outcome of the lowest hop that it did not pass. \param own is null if the node was never called.
-void print_below(const Network& network, std::size_t round, Position node, const Call* own, Times times) {
-  if (own != nullptr && node.level == network.levels.size()) times.arrived_s = own->arrived_s;
-  if (own != nullptr && own->outcome != "counted")
-    times.outcome = node.level > 0 && own->outcome == "down" ? "lost" : own->outcome;
+// An update has the outcome of the lowest hop that it did not pass. \param call is null if the node was never called.
+void print_below(const Network& network, std::size_t round, Position node, const Call* call, Times times) {
+  if (call != nullptr && node.level == network.levels.size()) times.arrived_s = call->arrived_s;
+  if (call != nullptr && call->outcome != "counted")
+    times.outcome = node.level > 0 && call->outcome == "down" ? "lost" : call->outcome;
   if (node.level > 0) {
     const std::vector<Position> children = children_of(network, node);
-    const bool has_called = own != nullptr && !own->below.empty();
+    const bool has_called = call != nullptr && !call->below.empty();
     for (std::size_t child = 0; child < children.size(); ++child)
-      print_below(network, round, children[child], has_called ? own->below[child].get() : nullptr, times);
+      print_below(network, round, children[child], has_called ? call->below[child].get() : nullptr, times);
     return;
   }
   const Node& miner = network.miners[node.index];
-  if (own != nullptr) {
-    times.began_s = own->began_s;
-    times.done_s = own->done_s;
+  if (call != nullptr) {
+    times.began_s = call->began_s;
+    times.done_s = call->done_s;
   } else if (miner.fails_s(times.sent_s) <= now_s()) {
     times.outcome = "down";
   }
