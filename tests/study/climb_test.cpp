@@ -5,7 +5,6 @@
 #include "stakemine/experiment/config.hpp"
 
 #include "study/scale/decide/finalists.hpp"
-#include "study/scale/evaluate/probes.hpp"
 
 #include <algorithm>
 #include <functional>
