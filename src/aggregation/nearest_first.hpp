@@ -13,10 +13,10 @@ namespace stakemine::aggregation {
 template <class Neighbour, class DistanceOf, class WeightOf>
 void put_nearest_first(std::vector<Neighbour>& neighbours, double wanted, const DistanceOf& distance_of,
                        const WeightOf& weight_of) {
-  constexpr std::ptrdiff_t kMostSorted = 128;
+  constexpr std::ptrdiff_t kMaxSorted = 128;
   const auto is_nearer = [&](const Neighbour& a, const Neighbour& b) { return distance_of(a) < distance_of(b); };
   auto first = neighbours.begin(), last = neighbours.end();
-  while (last - first > kMostSorted) {
+  while (last - first > kMaxSorted) {
     const auto middle = first + (last - first) / 2;
     std::nth_element(first, middle, last, is_nearer);
     double nearer_weight = 0;
