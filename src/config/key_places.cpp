@@ -105,9 +105,9 @@ std::vector<const Field*> OpenSection::open_fields(const Reader& reader) {
 
 std::vector<std::string> places_below(const ObjectDescription& section, const std::string& pointer,
                                       std::string_view key) {
-  constexpr int kMostDepth = 3;
+  constexpr int kMaxDepth = 3;
   std::vector<std::string> places;
-  for (int depth = 1; depth <= kMostDepth && places.empty(); ++depth)
+  for (int depth = 1; depth <= kMaxDepth && places.empty(); ++depth)
     find_key_below(section, pointer, key, depth, places);
   return places;
 }

@@ -72,10 +72,10 @@ std::string value_with_unit(const Value& value, const KeyWithUnit& key) {
 }
 
 std::string_view likely_unit(double value, Dimension dimension, std::string_view field) {
-  constexpr double kLeast_bps = 1e5, kLeast_flops = 1e6, kLongest_s = 0.999;
+  constexpr double kMin_bps = 1e5, kMin_flops = 1e6, kLongest_s = 0.999;
   if (value <= 0) return {};
-  if (dimension == Dimension::bandwidth && value < kLeast_bps) return "Mbit/s";
-  if (dimension == Dimension::speed && value < kLeast_flops) return "Gflop/s";
+  if (dimension == Dimension::bandwidth && value < kMin_bps) return "Mbit/s";
+  if (dimension == Dimension::speed && value < kMin_flops) return "Gflop/s";
   const bool is_of_link = field.ends_with("latency") || field == "jitter";
   return dimension == Dimension::duration && is_of_link && value > kLongest_s ? "ms" : "";
 }

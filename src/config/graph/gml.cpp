@@ -90,8 +90,8 @@ class GmlParser {
 
  private:
   void open_list(std::string key) {
-    if (open_.size() == GraphFile::kMostDepth)
-      graph_.refuse(line_, fmt::format(R"(nests more than {} lists; close each with "]")", GraphFile::kMostDepth));
+    if (open_.size() == GraphFile::kMaxDepth)
+      graph_.refuse(line_, fmt::format(R"(nests more than {} lists; close each with "]")", GraphFile::kMaxDepth));
     if (open_.empty() && key == "graph" && std::exchange(has_graph_, true))
       graph_.refuse(line_, "has a second graph; save each in a file of its own");
     if (open_.size() == 1 && key == "node") item_ = &graph_.add_node(line_);

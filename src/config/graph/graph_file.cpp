@@ -216,15 +216,15 @@ void GraphFile::refuse(std::uint64_t line, std::string_view what) const {
 }
 
 GraphItem& GraphFile::add_node(std::uint64_t line) {
-  if (nodes.size() == kMostNodes)
-    refuse(line, fmt::format("has more than {} nodes, the limit; join nodes that are close", kMostNodes));
+  if (nodes.size() == kMaxNodes)
+    refuse(line, fmt::format("has more than {} nodes, the limit; join nodes that are close", kMaxNodes));
   return nodes.emplace_back(GraphItem{.line = line});
 }
 
 GraphItem& GraphFile::add_link(std::uint64_t line) {
   interruption_point();
-  if (links.size() == kMostLinks)
-    refuse(line, fmt::format("has more than {} links, the limit; remove links that no route needs", kMostLinks));
+  if (links.size() == kMaxLinks)
+    refuse(line, fmt::format("has more than {} links, the limit; remove links that no route needs", kMaxLinks));
   return links.emplace_back(GraphItem{.line = line});
 }
 
@@ -233,10 +233,10 @@ void GraphFile::add_attribute(GraphItem& item, std::string_view name, std::strin
   text = text.substr(0, text.find_last_not_of(kSpace) + 1);
   if (text.empty()) return;
   attribute_bytes += name.size() + text.size() + 2 * sizeof(std::string);
-  if (item.attributes.size() == kMostAttributes || attribute_bytes > kMostAttributeBytes)
+  if (item.attributes.size() == kMaxAttributes || attribute_bytes > kMaxAttributeBytes)
     refuse(item.line, fmt::format("passes the limit of {} attributes for a node or link, or of {} MiB for all; remove "
                                   "those that you do not need",
-                                  kMostAttributes, kMostAttributeBytes >> 20));
+                                  kMaxAttributes, kMaxAttributeBytes >> 20));
   item.attributes.emplace_back(name, text.substr(text.find_first_not_of(kSpace)));
 }
 

@@ -28,8 +28,8 @@ struct GraphItem {
 };
 
 struct GraphFile {
-  static constexpr std::size_t kMostNodes = 100'000, kMostLinks = 500'000, kMostDepth = 64, kMostAttributes = 256;
-  static constexpr std::size_t kMostAttributeBytes = std::size_t{512} << 20;
+  static constexpr std::size_t kMaxNodes = 100'000, kMaxLinks = 500'000, kMaxDepth = 64, kMaxAttributes = 256;
+  static constexpr std::size_t kMaxAttributeBytes = std::size_t{512} << 20;
 
   std::string path{};
   std::vector<GraphItem> nodes{}, links{};  ///< an edge list has no nodes

@@ -81,12 +81,12 @@ class GraphmlParser {
           R"("bandwidth" and "latency")");
     if (open_.empty() && tag != "graphml")
       graph_.refuse(line(), "is XML or HTML, but not GraphML; export the graph as GraphML or GML");
-    if (open_.size() == GraphFile::kMostDepth)
-      graph_.refuse(line(), fmt::format("nests more than {} tags; export the graph again", GraphFile::kMostDepth));
+    if (open_.size() == GraphFile::kMaxDepth)
+      graph_.refuse(line(), fmt::format("nests more than {} tags; export the graph again", GraphFile::kMaxDepth));
     if (tag == "hyperedge") graph_.refuse(line(), "has a hyperedge; replace it by a node with a link to each end");
     if (tag == "graph" && std::exchange(has_graph_, true))
       graph_.refuse(line(), "has a second or nested graph; export one graph without groups");
-    if (tag == "key" && keys_.size() == 4 * GraphFile::kMostAttributes)
+    if (tag == "key" && keys_.size() == 4 * GraphFile::kMaxAttributes)
       graph_.refuse(line(), fmt::format("has more than {} keys; remove those that you do not need", keys_.size()));
   }
 

@@ -123,8 +123,8 @@ std::string_view wide_encoding_of(std::string_view head) {
   if (head.starts_with("\xFF\xFE")) return "UTF-16LE";
   if (head.starts_with("\xFE\xFF")) return "UTF-16BE";
   // Without a byte order mark, most pairs of bytes are a character of ASCII and a zero.
-  constexpr std::size_t kMostPairs = 256;
-  const std::size_t pairs = std::min(head.size() / 2, kMostPairs);
+  constexpr std::size_t kMaxPairs = 256;
+  const std::size_t pairs = std::min(head.size() / 2, kMaxPairs);
   const auto is_text = [](unsigned char byte) {
     return byte == '\n' || byte == '\r' || byte == '\t' || (byte >= ' ' && byte < 0x80);
   };

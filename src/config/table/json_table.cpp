@@ -73,15 +73,15 @@ class JsonRows {
   }
 
   std::string csv(const Value::Array& list) {
-    constexpr std::size_t kMostCells = 100'000'000;
+    constexpr std::size_t kMaxCells = 100'000'000;
     for (const Value& row : list) {
       if (!row.is_object())
         throw UserError(
             fmt::format("{}:{}: the list has {} among its objects; remove it", path_, row.line, row.kind()));
       collect(row, "");
-      if (cells_.size() * list.size() > kMostCells)
-        throw UserError(fmt::format("{}: its objects make more than {} cells; keep only the keys that you need", path_,
-                                    kMostCells));
+      if (cells_.size() * list.size() > kMaxCells)
+        throw UserError(
+            fmt::format("{}: its objects make more than {} cells; keep only the keys that you need", path_, kMaxCells));
     }
     for (const auto& [name, column] : columns_) cells_[column] = name;
     end_row();
@@ -376,10 +376,10 @@ std::string document_text(const ByteSource& bytes) {
   std::string text;
   for (std::size_t count = kPieceBytes; count == kPieceBytes;) {
     const std::size_t size = text.size();
-    if (bytes.size().value_or(size) > kMostDocumentBytes)
+    if (bytes.size().value_or(size) > kMaxDocumentBytes)
       throw UserError(fmt::format(
           "{}: has more than {} MiB, the limit for JSON tables and topologies; save the rows or links as CSV",
-          bytes.path(), kMostDocumentBytes >> 20));
+          bytes.path(), kMaxDocumentBytes >> 20));
     text.resize(size + kPieceBytes);
     count = bytes.read(size, std::span{text}.subspan(size));
     text.resize(size + count);

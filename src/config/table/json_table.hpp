@@ -14,12 +14,12 @@ namespace stakemine::config {
 
 /// A JSON table or a topology may have at most this many bytes. It is held in memory, where it takes up to 30 times as
 /// much.
-inline constexpr std::uint64_t kMostDocumentBytes = std::uint64_t{64} << 20;
+inline constexpr std::uint64_t kMaxDocumentBytes = std::uint64_t{64} << 20;
 
 /// Maps the keys that lead to each part of a document to that part.
 using JsonParts = std::map<std::string, const Value*>;
 
-/// Returns the whole text in UTF-8, without a byte order mark. \throws UserError beyond kMostDocumentBytes.
+/// Returns the whole text in UTF-8, without a byte order mark. \throws UserError beyond kMaxDocumentBytes.
 [[nodiscard]] std::string document_text(const ByteSource& bytes);
 /// Returns the first bytes of the text, without the white space before them.
 [[nodiscard]] std::string document_head(const ByteSource& bytes);

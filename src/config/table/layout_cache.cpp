@@ -36,10 +36,10 @@ class LayoutCache {
 
   // The cache lives as long as the process, so it leaves out very wide tables.
   void add(const KnownLayout& found) {
-    constexpr std::size_t kMostLayouts = 4, kMostCells = 100'000;
-    if ((found.layout.sample.size() + 1) * found.layout.names.size() > kMostCells) return;
+    constexpr std::size_t kMaxLayouts = 4, kMaxCells = 100'000;
+    if ((found.layout.sample.size() + 1) * found.layout.names.size() > kMaxCells) return;
     const std::scoped_lock lock{mutex_};
-    if (known_.size() == kMostLayouts) known_.pop_back();
+    if (known_.size() == kMaxLayouts) known_.pop_back();
     known_.push_front(std::make_shared<const KnownLayout>(found));
   }
 

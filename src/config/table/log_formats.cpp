@@ -142,8 +142,8 @@ struct LogSyntax {
 };
 
 std::optional<LogSyntax> find_log_syntax(std::string_view head) {
-  constexpr int kMostTitleLines = 8;
-  for (int above = 0; above <= kMostTitleLines; ++above) {
+  constexpr int kMaxTitleLines = 8;
+  for (int above = 0; above <= kMaxTitleLines; ++above) {
     const std::string_view line = trimmed(take_log_line(head));
     for (const char separator : {'\t', '|', ' '}) {
       const std::vector<std::string> names = split_log_line(line, separator);

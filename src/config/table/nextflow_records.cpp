@@ -56,9 +56,9 @@ std::optional<TraceFields> complete_record(std::span<const std::string> header, 
 }  // namespace
 
 bool continues_trace_record(std::span<const std::string> header, const TraceFields& fields, const TraceFields& next) {
-  constexpr std::size_t kMostFields = 2000;  // Trying all divisions takes quadratic time.
+  constexpr std::size_t kMaxFields = 2000;  // Trying all divisions takes quadratic time.
   const std::span<const std::string> before{header.begin(), std::ranges::find_if(header, is_text_of_trace)};
-  if (before.size() == header.size() || fields.size() <= before.size() || fields.size() > kMostFields) return false;
+  if (before.size() == header.size() || fields.size() <= before.size() || fields.size() > kMaxFields) return false;
   if (fields.size() < header.size() || next.size() <= before.size() ||
       !std::equal(before.begin(), before.end(), next.begin(), fits_trace_column))
     return true;

@@ -137,19 +137,19 @@ class QuantityReader {
 
   // Stakes such as 1, 2, 4 and 7 may add up by chance, so only a row that is also named like a total is left out.
   void check_last_row() {
-    constexpr std::size_t kLeastUnnamed = 4;
+    constexpr std::size_t kMinUnnamed = 4;
     if (values_.size() < 2) return;
     const double sum = std::accumulate(values_.begin(), values_.end() - 1, 0.0);
     const bool is_sum = sum > 0 && std::abs(values_.back() - sum) <= 1e-3 * sum;  // The cells may be rounded.
     const std::string key = name_key(last_name_);
     const bool is_named = total_line_ != 0 || key.starts_with("total") || key.ends_with("total") ||
-                          (has_names_ && last_name_.empty() && values_.size() >= kLeastUnnamed);
+                          (has_names_ && last_name_.empty() && values_.size() >= kMinUnnamed);
     if (has_numbered_names_ && !is_named) return;  // The last row names a machine, as all others do.
     if (is_sum && is_named && (values_.size() > 2 || total_line_ != 0)) {
       values_.pop_back();
       note_total(last_line_);
     } else if (total_line_ != 0 ||
-               (values_.size() >= kLeastUnnamed && sum > 0 && std::abs(values_.back() - sum) <= 1e-6 * sum)) {
+               (values_.size() >= kMinUnnamed && sum > 0 && std::abs(values_.back() - sum) <= 1e-6 * sum)) {
       warn_of_total(last_line_);
     }
   }

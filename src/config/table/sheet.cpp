@@ -15,7 +15,7 @@ void Sheet::add(std::uint32_t row, std::uint32_t column, CellType type, std::str
                   .type = type,
                   .begin = static_cast<std::uint32_t>(texts_.view().size()),
                   .bytes = static_cast<std::uint32_t>(text.size())};
-  STAKEMINE_ASSERT(column < kMostColumns);
+  STAKEMINE_ASSERT(column < kMaxColumns);
   STAKEMINE_ASSERT(cells_.empty() || is_before(cells_.back(), cell), "cells are in order");
   count(cell, cells_.size() + 1);
   texts_.append(text);
@@ -36,10 +36,10 @@ void Sheet::forget_value(std::size_t index) {
 void Sheet::finish(std::vector<MergedRows> merged) {
   repeat_merged_values(std::move(merged));
   close_gaps();
-  if (filled_rows_.size() * width_ > kMostArea)
+  if (filled_rows_.size() * width_ > kMaxArea)
     throw UserError(fmt::format(
         "{}: its sheet has {} rows and {} columns, which is more than the limit of {} cells; save it as plain CSV",
-        path(), filled_rows_.size(), width_, kMostArea));
+        path(), filled_rows_.size(), width_, kMaxArea));
 }
 
 void Sheet::repeat_merged_values(std::vector<MergedRows> merged) {

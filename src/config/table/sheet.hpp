@@ -20,9 +20,9 @@ namespace stakemine::config {
 class Sheet {
  public:
   /// The xlsx format sets these limits.
-  static constexpr std::uint32_t kMostRows = 1'048'576, kMostColumns = 16'384;
+  static constexpr std::uint32_t kMaxRows = 1'048'576, kMaxColumns = 16'384;
   /// This limits the number of rows that have a cell, times the number of columns.
-  static constexpr std::uint64_t kMostArea = std::uint64_t{1} << 27;
+  static constexpr std::uint64_t kMaxArea = std::uint64_t{1} << 27;
   /// A wider gap between two columns is closed, so that a stray cell far to the right costs only one column.
   static constexpr std::uint32_t kWidestGap = 16;
 
@@ -37,7 +37,7 @@ class Sheet {
   void add(std::uint32_t row, std::uint32_t column, CellType type, std::string_view text);
   /// Makes the cell that was added as the index-th one a formula without a value.
   void forget_value(std::size_t index);
-  /// Repeats merged values in the rows that have other cells, and closes wide gaps. \throws UserError beyond kMostArea.
+  /// Repeats merged values in the rows that have other cells, and closes wide gaps. \throws UserError beyond kMaxArea.
   void finish(std::vector<MergedRows> merged);
 
   [[nodiscard]] const std::string& path() const { return texts_.path(); }

@@ -179,8 +179,8 @@ bool is_drawn_line(const HeadRecord& record) {
 // Recognises a row of units, such as ",kg,cm,-". It has no value above the columns of values, and nothing above the
 // others. A name that is merged with the header's counts as nothing.
 bool is_row_of_units(std::span<const HeadRecord> records, std::size_t row, const std::vector<std::string>& names) {
-  constexpr std::size_t kLeastRowsBelow = 2;
-  if (row + kLeastRowsBelow >= records.size()) return false;
+  constexpr std::size_t kMinRowsBelow = 2;
+  if (row + kMinRowsBelow >= records.size()) return false;
   std::vector<std::string> cells = records[row].cells;
   for (std::size_t column = 0; column < std::min(cells.size(), names.size()); ++column)
     if (cells[column] == names[column]) cells[column].clear();
@@ -335,7 +335,7 @@ std::size_t take_header(const std::string& path, const TableRequest& request, co
 }
 
 void index_names(const std::string& path, const std::string& wanted, TableLayout& layout) {
-  constexpr std::size_t kMostNotes = 5;
+  constexpr std::size_t kMaxNotes = 5;
   const std::set<std::string> written(layout.names.begin(), layout.names.end());
   std::map<std::string, std::size_t> last_numbers;  // of the names that several columns have
   bool has_unnamed = false;
@@ -353,7 +353,7 @@ void index_names(const std::string& path, const std::string& wanted, TableLayout
                                            shown_text(shared), shown_text(name));
       if (is_first && name_key(shared) == name_key(wanted)) {
         warn_of_input(path, what + "; check that the first is the one that you mean");
-      } else if (is_first && last_numbers.size() <= kMostNotes) {
+      } else if (is_first && last_numbers.size() <= kMaxNotes) {
         note_input(path, what);
       }
     }

@@ -22,13 +22,13 @@ constexpr std::size_t kProbedRecords = 64, kSampledRecords = 1000;
 
 // Returns the whole lines of the first 256 KiB, or of more if these are few.
 std::string head_of(const ByteSource& text) {
-  constexpr std::ptrdiff_t kLeastLines = 8;
+  constexpr std::ptrdiff_t kMinLines = 8;
   const auto ends_line = [](char byte) { return byte == '\n' || byte == '\r'; };
   for (std::size_t bytes = std::size_t{1} << 18;; bytes *= 2) {
     std::string head(std::min<std::uint64_t>(bytes, text.size().value_or(bytes)), '\0');
     head.resize(text.read(0, head));
     if (head.size() < bytes) return head;
-    if (bytes < ByteSource::kHeadBytes && std::ranges::count_if(head, ends_line) < kLeastLines) continue;
+    if (bytes < ByteSource::kHeadBytes && std::ranges::count_if(head, ends_line) < kMinLines) continue;
     const std::size_t end = head.find_last_of("\r\n");
     if (end == std::string::npos)
       throw UserError(fmt::format("{}:1: a first line of more than {} bytes; expected the names of at most {} columns",
@@ -40,14 +40,14 @@ std::string head_of(const ByteSource& text) {
 
 TableSample read_records(CsvReader reader, TableSeparator separator, std::size_t most_records,
                          std::uint64_t first_line) {
-  constexpr std::size_t kMostBytes = ByteSource::kHeadBytes, kLeastRecords = 2;  // for a sheet, which has no head
+  constexpr std::size_t kMaxBytes = ByteSource::kHeadBytes, kMinRecords = 2;  // for a sheet, which has no head
   TableSample probe{.separator = separator};
   std::map<std::size_t, std::size_t> widths;
   std::size_t bytes = 0;
   try {
     for (std::size_t index = 0; probe.records.size() < most_records && reader.next_of_any_length(); ++index) {
       if (reader.line() < first_line) continue;
-      if (bytes > kMostBytes && probe.records.size() >= kLeastRecords) break;
+      if (bytes > kMaxBytes && probe.records.size() >= kMinRecords) break;
       HeadRecord record{.index = index, .line = reader.line(), .cells = {}};
       for (const std::string_view field : reader.row()) {
         bytes += field.size();
@@ -219,15 +219,14 @@ TableLayout layout_of(const std::string& path, const TableRequest& request, Tabl
 
 // Says which cells of a sheet are not read as they are stored.
 void tell_of_cells(const Sheet& sheet, const TableLayout& layout) {
-  constexpr std::size_t kMostWarnings = 5;
+  constexpr std::size_t kMaxWarnings = 5;
   if (sheet.has_merged_rows()) note_input(sheet.path(), "a value in merged cells is read in each of their rows");
   const auto formulas = sheet.count_below(layout.records_above, CellType::formula_without_value);
   std::size_t warnings = 0;
-  for (std::size_t column = 0; column < formulas.size() && warnings <= kMostWarnings; ++column) {
+  for (std::size_t column = 0; column < formulas.size() && warnings <= kMaxWarnings; ++column) {
     if (formulas[column] == 0) continue;
-    const std::string location = ++warnings > kMostWarnings
-                                     ? "further columns"
-                                     : fmt::format(R"(column "{}")", shown_text(layout.names[column]));
+    const std::string location =
+        ++warnings > kMaxWarnings ? "further columns" : fmt::format(R"(column "{}")", shown_text(layout.names[column]));
     warn_of_input(sheet.path(),
                   fmt::format("{}: formulas have no saved values, and count as missing; {}", location, kSaveFormulas));
   }

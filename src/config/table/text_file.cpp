@@ -35,13 +35,13 @@ TextFile text_of(TextInMemory& text) {
 
 // The last four bytes of a gzip file are the size of its last member's text, modulo 2^32 (RFC 1952).
 std::uint64_t size_in_gzip_trailer(const ByteSource& packed) {
-  constexpr std::uint64_t kMostExpansion = 1032;  // of deflate; the end of a file that was cut off is arbitrary
+  constexpr std::uint64_t kMaxExpansion = 1032;  // of deflate; the end of a file that was cut off is arbitrary
   std::array<char, 4> trailer{};
   const std::uint64_t size = packed.size().value_or(0);
   if (size < trailer.size() || packed.read(size - trailer.size(), trailer) != trailer.size()) return 0;
   std::uint64_t bytes = 0;
   for (std::size_t i = trailer.size(); i > 0; --i) bytes = bytes << 8U | static_cast<unsigned char>(trailer[i - 1]);
-  return bytes <= kMostExpansion * size ? bytes : 0;
+  return bytes <= kMaxExpansion * size ? bytes : 0;
 }
 
 // Unpacks all members of a gzip file, piece by piece.

@@ -24,7 +24,7 @@ bool is_xml_true(std::string_view text) {
 }
 
 void check_entries(const ZipArchive& zip, std::size_t count, std::string_view what) {
-  if (count > kMostWorkbookEntries) zip.refuse_limit(fmt::format("more than {} {}", kMostWorkbookEntries, what));
+  if (count > kMaxWorkbookEntries) zip.refuse_limit(fmt::format("more than {} {}", kMaxWorkbookEntries, what));
 }
 
 struct PartLink {
@@ -114,10 +114,10 @@ struct CellReference {
 
 // Reads a reference such as "AB12".
 CellReference read_reference(std::string_view text) {
-  constexpr std::size_t kMostLetters = 4;
+  constexpr std::size_t kMaxLetters = 4;
   CellReference reference;
   std::size_t letters = 0;
-  for (; letters < std::min(kMostLetters, text.size()) && text[letters] >= 'A' && text[letters] <= 'Z'; ++letters)
+  for (; letters < std::min(kMaxLetters, text.size()) && text[letters] >= 'A' && text[letters] <= 'Z'; ++letters)
     reference.column = 26 * reference.column + static_cast<std::size_t>(text[letters] - 'A' + 1);
   reference.row = whole_number_in(text.substr(letters));
   return reference;
@@ -156,14 +156,14 @@ class SheetParser {
 
   void open_row(const XmlTag& tag) {
     const std::size_t row = std::max<std::size_t>(whole_number_in(tag.attribute("r")), row_ + 1);
-    if (row > Sheet::kMostRows || is_in_cell_) zip_.refuse_damage();
+    if (row > Sheet::kMaxRows || is_in_cell_) zip_.refuse_damage();
     row_ = static_cast<std::uint32_t>(row);
     column_ = 0;
   }
 
   void open_cell(const XmlTag& tag) {
     const std::size_t column = std::max<std::size_t>(read_reference(tag.attribute("r")).column, column_ + 1);
-    if (column > Sheet::kMostColumns || row_ == 0 || is_in_cell_) zip_.refuse_damage();
+    if (column > Sheet::kMaxColumns || row_ == 0 || is_in_cell_) zip_.refuse_damage();
     column_ = static_cast<std::uint32_t>(column);
     const std::size_t style = whole_number_in(tag.attribute("s"));
     format_ = style < book_.formats.size() ? book_.formats[style] : NumberFormat::plain;
@@ -177,7 +177,7 @@ class SheetParser {
   // A value that is merged to the right stays in its first column, or a title would look like a header.
   void add_merged(std::string_view range) {
     const CellReference first = read_reference(range), last = read_reference(range.substr(range.find(':') + 1));
-    if (first.column == 0 || first.column > Sheet::kMostColumns || last.row <= first.row || last.row > Sheet::kMostRows)
+    if (first.column == 0 || first.column > Sheet::kMaxColumns || last.row <= first.row || last.row > Sheet::kMaxRows)
       return;
     merged_.push_back({.column = static_cast<std::uint32_t>(first.column - 1),
                        .first_row = static_cast<std::uint32_t>(first.row),
@@ -251,7 +251,7 @@ std::optional<std::string> find_workbook_file(const ZipArchive& zip) {
 
 Workbook read_workbook(const ZipArchive& zip, const std::string& file, double memory_bytes) {
   constexpr double kDayOf1970From1904 = 24'107;
-  constexpr std::uint64_t kLeastCellBytes = 16;
+  constexpr std::uint64_t kMinCellBytes = 16;
   const auto links = links_of(zip, file);
   Workbook book;
   std::map<std::string_view, std::uint64_t> bytes_of_sheets;
@@ -276,7 +276,7 @@ Workbook read_workbook(const ZipArchive& zip, const std::string& file, double me
         fmt::format("{}: is an Office document, but no workbook; save its table as CSV or xlsx", zip.path()));
   if (book.sheets.empty()) zip.refuse_damage();
   std::uint64_t cells = 0;
-  for (const auto& [part, bytes] : bytes_of_sheets) cells += std::min(bytes, kMostUnpackedBytes) / kLeastCellBytes;
+  for (const auto& [part, bytes] : bytes_of_sheets) cells += std::min(bytes, kMostUnpackedBytes) / kMinCellBytes;
   const auto part_of_type = [&](std::string_view type) {
     return std::ranges::find_if(links, [&](const auto& entry) { return entry.second.type == type; });
   };

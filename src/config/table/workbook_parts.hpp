@@ -17,7 +17,7 @@
 namespace stakemine::config {
 
 /// A workbook may have so many sheets, links between its parts, formats, and merged ranges in a sheet.
-inline constexpr std::size_t kMostWorkbookEntries = std::size_t{1} << 20;
+inline constexpr std::size_t kMaxWorkbookEntries = std::size_t{1} << 20;
 
 struct SheetPart {
   std::string name, file;
