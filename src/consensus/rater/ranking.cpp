@@ -57,7 +57,7 @@ void play_match(const Match& match, const RankingRater::Options& options, std::s
   for (RankedPlayer& player : players) player.strength = (player.skill->mu - largest_mu) / c;
   std::stable_sort(players.begin(), players.end(), [](const auto& a, const auto& b) { return a.gain < b.gain; });
   const std::vector<TiedPlayers> ties = ties_of(players);
-  constexpr double kLeastShrinking = 0.0001;
+  constexpr double kMinShrinking = 0.0001;
   double quotients = 0, squares = 0, log_better = ties.back().log_sum;
   for (std::size_t index = ties.size(); index-- > 0;) {
     const TiedPlayers& tie = ties[index];
@@ -71,8 +71,7 @@ void play_match(const Match& match, const RankingRater::Options& options, std::s
       const double omega = 1 / static_cast<double>(tie.end - tie.first) - p * quotients;
       const double delta = p * quotients - p * p * squares;
       player.skill->mu += omega * player.variance / c;
-      player.skill->sigma =
-          std::sqrt(player.variance * std::max(1 - delta * spread * spread * spread, kLeastShrinking));
+      player.skill->sigma = std::sqrt(player.variance * std::max(1 - delta * spread * spread * spread, kMinShrinking));
     }
   }
 }
