@@ -16,8 +16,8 @@ struct IndexBlock {
 /// The blocks depend only on the length of the loop. A short loop is one block, and a long one has enough for 64
 /// threads.
 [[nodiscard]] inline std::size_t index_block_count(std::size_t count) {
-  constexpr std::size_t kShortLoop = 8192, kLeastSteps = 1024, kMostIndexBlocks = 256;
-  return count < kShortLoop ? 1 : std::min(kMostIndexBlocks, count / kLeastSteps);
+  constexpr std::size_t kShortLoop = 8192, kMinSteps = 1024, kMaxIndexBlocks = 256;
+  return count < kShortLoop ? 1 : std::min(kMaxIndexBlocks, count / kMinSteps);
 }
 
 [[nodiscard]] inline IndexBlock index_block(std::size_t number, std::size_t count) {

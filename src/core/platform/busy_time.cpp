@@ -39,10 +39,10 @@ struct ThreadClock {
 
 // The file is slow to read, and changes only when the thread has left its core. Both numbers are of one stay on it.
 ThreadClock read_thread_clock() {
-  constexpr int kMostTries = 4;
+  constexpr int kMaxTries = 4;
   thread_local long known_switches = -1;
   thread_local std::int64_t waited_ns = 0;
-  for (int tries = 0; tries < kMostTries; ++tries) {
+  for (int tries = 0; tries < kMaxTries; ++tries) {
     const std::int64_t time_ns = now_ns();
     const long switches = switches_of_thread();
     if (switches == known_switches) return {time_ns, waited_ns};

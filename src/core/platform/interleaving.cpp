@@ -50,14 +50,14 @@ bool may_return_eintr([[maybe_unused]] const ucontext_t& interrupted) {
 }
 
 void end_turn(int /*signal*/, siginfo_t* /*details*/, void* context) {
-  constexpr int kMostPauses = 20;
+  constexpr int kMaxPauses = 20;
   constexpr timespec kPause{0, 20'000};
   Interleaving::Timer* const timer = timer_of_thread;
   if (timer == nullptr) return;
   if (may_return_eintr(*static_cast<const ucontext_t*>(context))) *timer->has_failed_call = true;
   const int error = errno;
   const std::uint64_t seen = ++turns_of_threads.begun;
-  for (int pause = 0; pause < kMostPauses && turns_of_threads.begun == seen; ++pause) ::nanosleep(&kPause, nullptr);
+  for (int pause = 0; pause < kMaxPauses && turns_of_threads.begun == seen; ++pause) ::nanosleep(&kPause, nullptr);
   timer->begin_turn();
   errno = error;
 }

@@ -26,9 +26,9 @@ void use_single_heap() {
 
 void keep_freed_memory() {
 #ifdef __GLIBC__
-  constexpr int kMostKeptBytes = 256 << 20;
+  constexpr int kMaxKeptBytes = 256 << 20;
   ::mallopt(M_MMAP_THRESHOLD, kLargestInHeapBytes);
-  ::mallopt(M_TRIM_THRESHOLD, kMostKeptBytes);
+  ::mallopt(M_TRIM_THRESHOLD, kMaxKeptBytes);
 #endif
 }
 
@@ -48,10 +48,10 @@ void release_freed_memory() {
 
 void limit_kept_memory([[maybe_unused]] double bytes) {
 #ifdef __GLIBC__
-  constexpr int kLeastBytes = 256 << 10;
+  constexpr int kMinBytes = 256 << 10;
   if (bytes >= 2 * kLargestInHeapBytes) return;
   // Setting one threshold stops glibc from adapting the other, so both are set, in glibc's own ratio.
-  const int kept_bytes = std::max(kLeastBytes, static_cast<int>(bytes));
+  const int kept_bytes = std::max(kMinBytes, static_cast<int>(bytes));
   ::mallopt(M_TRIM_THRESHOLD, kept_bytes);
   ::mallopt(M_MMAP_THRESHOLD, kept_bytes / 2);
 #endif
@@ -69,8 +69,8 @@ void note_large_array(void* memory, std::size_t bytes) noexcept {
 
 void fit_heaps_to_address_limit() {
 #ifdef __GLIBC__
-  constexpr rlim_t kLimitBytesPerHeap = rlim_t{8} * (64 << 20), kMostHeaps = 1024;
-  if (rlimit limit{}; ::getrlimit(RLIMIT_AS, &limit) == 0 && limit.rlim_cur / kLimitBytesPerHeap < kMostHeaps)
+  constexpr rlim_t kLimitBytesPerHeap = rlim_t{8} * (64 << 20), kMaxHeaps = 1024;
+  if (rlimit limit{}; ::getrlimit(RLIMIT_AS, &limit) == 0 && limit.rlim_cur / kLimitBytesPerHeap < kMaxHeaps)
     ::mallopt(M_ARENA_MAX, static_cast<int>(std::max<rlim_t>(1, limit.rlim_cur / kLimitBytesPerHeap)));
 #endif
 }
