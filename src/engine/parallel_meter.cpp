@@ -17,14 +17,14 @@ ParallelMeter::Seconds ParallelMeter::least_s() const {
 }
 
 void ParallelMeter::run(std::size_t count, const BlockWork& task) {
-  constexpr std::size_t kMostReadings = 256;  // Reading the clock costs more than a tiny task.
+  constexpr std::size_t kMaxReadings = 256;  // Reading the clock costs more than a tiny task.
   if (count < 2) {
     run_blocks({}, count, task);
     return;
   }
   const Seconds began = least_s();
   Seconds now = began, longest{};
-  const std::size_t together = (count + kMostReadings - 1) / kMostReadings;
+  const std::size_t together = (count + kMaxReadings - 1) / kMaxReadings;
   for (std::size_t first = 0; first < count; first += together) {
     const Seconds before = now;
     for (std::size_t index = first; index < std::min(count, first + together); ++index) task(index);
