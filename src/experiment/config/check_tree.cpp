@@ -17,7 +17,7 @@
 namespace stakemine::experiment {
 namespace {
 
-constexpr std::uint64_t kMostMinersOfTree = 1'000'000'000;
+constexpr std::uint64_t kMaxMinersOfTree = 1'000'000'000;
 
 // Absent if placing so many miners must wait for the check of the memory.
 std::optional<std::uint32_t> count_aggregators(const ExperimentConfig& config, const network::TreeOptions& options) {
@@ -53,8 +53,8 @@ void check_tree(const ExperimentConfig& config, config::Reader& reader) {
     check_aggregators(config, 0, reader);
     return;
   }
-  if (config.miner_count() > kMostMinersOfTree) {
-    refuse(reader, "/miners", fmt::format("has too many miners for a tree; expected at most {}", kMostMinersOfTree));
+  if (config.miner_count() > kMaxMinersOfTree) {
+    refuse(reader, "/miners", fmt::format("has too many miners for a tree; expected at most {}", kMaxMinersOfTree));
     return;
   }
   const auto names_aggregators = [](const network::ChurnConfig& churn) { return churn.aggregators.has_value(); };
@@ -80,7 +80,7 @@ UpdatesAtOnce updates_at_once(const ExperimentConfig& config) {
     return {size, std::min(miners, 2 * size - 1)};  // Miners that are left over join the groups.
   }
   const auto* const options = config.exchange.pattern.options_as<network::TreeOptions>();
-  if (options == nullptr || miners == 0 || miners > kMostMinersOfTree) return {miners, miners};
+  if (options == nullptr || miners == 0 || miners > kMaxMinersOfTree) return {miners, miners};
   if (!reader_of_single_updates(config).empty()) return {miners, miners};
   const std::uint64_t regions = std::clamp<std::uint64_t>(config.network.make()->places().size(), 1, miners);
   const network::TreeShape shape{*options, std::vector<std::uint64_t>(regions, miners / regions)};

@@ -86,10 +86,10 @@ class AdviceSearch {
   }
 
   bool mend(const std::vector<std::string>& errors) {
-    static constexpr int kMostReadings = 80;
+    static constexpr int kMaxReadings = 80;
     if (errors.empty()) return true;
     return std::ranges::any_of(changes_against(pointer_in_line(errors.front())), [&](const std::string& change) {
-      if (readings_ >= kMostReadings || std::ranges::count(changes_, change) > 0) return false;
+      if (readings_ >= kMaxReadings || std::ranges::count(changes_, change) > 0) return false;
       changes_.push_back(change);
       const std::vector<std::string> left = errors_with(changes_);
       if (std::ranges::count(left, errors.front()) == 0 && mend(left)) return true;
@@ -108,13 +108,13 @@ class AdviceSearch {
 // errors, and returns the errors on settings that other sections demand.
 std::vector<std::string> missing_settings(const ReadDocument& read, std::vector<config::Override> changes,
                                           const std::vector<std::string>& known) {
-  constexpr std::size_t kMostReadings = 4, kMostErrors = 20;
+  constexpr std::size_t kMaxReadings = 4, kMaxErrors = 20;
   static const std::map<std::string, std::string> kStandIns{
       {"/rounds", "1"}, {"/task", "synthetic"}, {"/miners", "[{}]"}};
   const auto is_missing = [](const std::string& line) { return line.find(": is missing: ") != std::string::npos; };
   std::vector<std::string> errors = known;
   for (std::size_t reading = 0; std::ranges::none_of(errors, is_missing); ++reading) {
-    if (errors.empty() || errors.size() > kMostErrors || reading == kMostReadings) return {};
+    if (errors.empty() || errors.size() > kMaxErrors || reading == kMaxReadings) return {};
     for (const std::string& line : errors) {
       std::string pointer = pointer_in_line(line);
       if (!pointer.empty() && !kStandIns.contains(pointer) && line.find(": is required") != std::string::npos)

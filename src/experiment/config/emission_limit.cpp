@@ -12,11 +12,11 @@ namespace stakemine::experiment {
 
 std::string excess_of_emissions(const ExperimentConfig& config, std::uint64_t rounds) {
   // A run of more epochs is meant to be stopped by its user.
-  constexpr std::uint64_t kMostEpochs = 10'000'000'000, kExactEpochs = 100'000;
+  constexpr std::uint64_t kMaxEpochs = 10'000'000'000, kExactEpochs = 100'000;
   const incentive::IncentivesConfig& incentives = config.incentives;
   const auto ratings = config.consensus ? config.consensus.make()->ratings() : std::nullopt;
   const std::uint64_t length = ratings ? ratings->rounds_per_epoch : incentives.rounds_per_epoch.value_or(1);
-  const std::uint64_t epochs = std::min(kMostEpochs, rounds / length);
+  const std::uint64_t epochs = std::min(kMaxEpochs, rounds / length);
   if (incentive::Money{incentives.emission_per_epoch} * epochs <= UINT64_MAX) return {};
   const incentive::PayrollSetup payroll{.emission_per_epoch = incentives.emission_per_epoch,
                                         .emission_schedule = incentives.emission_schedule.make()};

@@ -42,21 +42,21 @@ std::uint64_t miners_sure_of_work(const Network& network, const protocol::Worklo
 }  // namespace
 
 void check_compared_updates(const Network& network, const protocol::Workload& workload) {
-  constexpr std::uint64_t kMostCompared = aggregation::PairDistances::kMaximumRows;
+  constexpr std::uint64_t kMaxCompared = aggregation::PairDistances::kMaximumRows;
   const ExperimentConfig& config = network.config;
   const protocol::ProtocolConfig& rules = config.protocol;
   const std::string rule = comparing_rule(config.aggregation);
-  if (rule.empty() || workload.update_size() == 0 || config.miner_count() <= kMostCompared) return;
+  if (rule.empty() || workload.update_size() == 0 || config.miner_count() <= kMaxCompared) return;
   if (rules.is_asynchronous() || rules.quorum || rules.deadline_s || rules.verification) return;
   if (config.exchange.may_end_early()) return;
   std::uint64_t updates = miners_sure_of_work(network, workload);
   if (const auto drawn = network.task->clients()) updates = std::min(updates, drawn->among(updates));
   updates = updates * updates_at_once(config).most / config.miner_count();
-  if (updates <= kMostCompared) return;
+  if (updates <= kMaxCompared) return;
   throw UserError(fmt::format(
       R"({}: /aggregation: "{}" compares at most {} updates, but a round has {}; draw fewer miners, aggregate in a )"
       R"(tree, or choose a rule such as "trimmed_mean")",
-      config.file, rule, kMostCompared, updates));
+      config.file, rule, kMaxCompared, updates));
 }
 
 }  // namespace stakemine::experiment

@@ -73,8 +73,8 @@ void MemoryWatch::measure() try {
 }
 
 bool MemoryWatch::admits(const std::stop_token& token, double bytes) {
-  constexpr double kLeastMeasuredBytes = 1e6;
-  if (bytes < kLeastMeasuredBytes) return true;
+  constexpr double kMinMeasuredBytes = 1e6;
+  if (bytes < kMinMeasuredBytes) return true;
   WatchedProcess& process = watched_process();
   std::unique_lock lock{process.mutex};
   const auto found = std::ranges::find(process.watches, token,

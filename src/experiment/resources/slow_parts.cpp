@@ -19,11 +19,11 @@ namespace {
 // A part is named from so many steps on, which take a few seconds.
 constexpr double kManyCostlySteps = 5e7, kManyCheapSteps = 2e8, kManyBytes = 1e10;
 // With fewer nodes, no part grows to much more than the work itself.
-constexpr double kFewestNodes = 1000;
+constexpr double kMinNodes = 1000;
 constexpr double kMinersPerWorker = 16;  // "few work" if there are so many
 
 bool has_many_nodes(const ExperimentConfig& config) {
-  return static_cast<double>(std::max(config.miner_count(), config.validator_count())) >= kFewestNodes;
+  return static_cast<double>(std::max(config.miner_count(), config.validator_count())) >= kMinNodes;
 }
 
 struct Cause {
@@ -73,27 +73,27 @@ class SlowParts {
     const auto ratings = config_.consensus ? config_.consensus.make()->ratings() : std::nullopt;
     if (!ratings) return;
     const double steps = validators * miners_ * rounds_ / static_cast<double>(ratings->rounds_per_epoch);
-    if (steps >= kManyCostlySteps && (validators >= kFewestNodes || kMinersPerWorker * updates_ <= miners_))
+    if (steps >= kManyCostlySteps && (validators >= kMinNodes || kMinersPerWorker * updates_ <= miners_))
       add("/consensus", "each validator has a rating and a bond for each miner in each epoch", steps, "of them",
           "use fewer validators, or longer epochs");
   }
 
   void check_pairs() {
     const double pairs = rounds_ * updates_ * at_once();
-    if (at_once() >= kFewestNodes && pairs >= kManyCheapSteps && config_.aggregation.pair_bytes(kFewestNodes) > 0)
+    if (at_once() >= kMinNodes && pairs >= kManyCheapSteps && config_.aggregation.pair_bytes(kMinNodes) > 0)
       add("/aggregation", "it compares all pairs of updates", pairs, "distances",
           R"(draw clients, or use a rule such as "trimmed_mean")");
   }
 
   // Routes form a tree, whose solver is fast, unless a link joins both directions.
   void check_shared_links() {
-    constexpr double kFewestRoutes = 20;
+    constexpr double kMinRoutes = 20;
     const auto* const typed = config_.network.options_as<network::Graph::Options>();
     if (typed == nullptr) return;
     const network::WholeGraph graph{*typed};
     const double routes = std::min(miners_, static_cast<double>(graph.routes.size()));
     const double steps = 2 * rounds_ * updates_ * routes;
-    if (routes < kFewestRoutes || steps < kManyCostlySteps / 2) return;
+    if (routes < kMinRoutes || steps < kManyCostlySteps / 2) return;
     const std::vector<bool> is_used = graph.used_links();
     for (std::size_t link = 0; link < is_used.size(); ++link)
       if (is_used[link] && graph.options.links[link].sharing == network::GraphSharing::shared) {
@@ -106,7 +106,7 @@ class SlowParts {
   void check_ring() {
     const protocol::RingPattern pattern = protocol::ring_pattern(config_.exchange, *config_.aggregation.make());
     const double steps = rounds_ * updates_ * at_once();
-    if (at_once() < kFewestNodes || steps < kManyCostlySteps / 2) return;
+    if (at_once() < kMinNodes || steps < kManyCostlySteps / 2) return;
     constexpr std::string_view kRemedy = R"(use the exchange "gossip" or "tree")";
     const network::FaultsConfig& faults = config_.faults;
     network::FaultsConfig among_miners = faults;

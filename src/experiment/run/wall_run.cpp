@@ -64,8 +64,8 @@ engine::RunReport run_under_wall_clock(protocol::ProtocolRun& run, const protoco
   run.add_actors(program);
   if (setup.real_time != nullptr) {
     // A node that shares a mailbox would wait for its slow neighbours.
-    constexpr std::uint32_t kMostMailboxes = 4096;
-    if (runtime.lp_size == 0) runtime.lp_size = std::bit_ceil(1 + (program.actor_count() - 2) / kMostMailboxes);
+    constexpr std::uint32_t kMaxMailboxes = 4096;
+    if (runtime.lp_size == 0) runtime.lp_size = std::bit_ceil(1 + (program.actor_count() - 2) / kMaxMailboxes);
     runtime.is_punctual = true;
   } else if (runtime.lp_size == 0) {
     // One thread at a time serves a mailbox, so each thread needs several.

@@ -122,13 +122,13 @@ void fit_servers_of(ExperimentConfig& config) {
 
 // The names that the miners have if their groups have these sizes. Those that the seed assigns are left out.
 std::vector<std::string> names_in_trace(const ExperimentConfig& config, std::span<const std::uint64_t> counts) {
-  constexpr std::uint64_t kMostNamedMiners = 10'000'000;  // Nothing has checked the memory yet.
+  constexpr std::uint64_t kMaxNamedMiners = 10'000'000;  // Nothing has checked the memory yet.
   NodeTexts names{config, NodeTexts::BeyondRows::empty};
   std::uint64_t total = 0;
   auto count = counts.begin();
   for (const MinerGroup& group : config.miners) {
     if (group.first_member > 0 || count == counts.end()) continue;
-    if (*count > kMostNamedMiners - total) return {};
+    if (*count > kMaxNamedMiners - total) return {};
     total += *count;
     names.add(group, *count++ / group.identities, group.identities,
               are_drawn(group.rows) ? ListedTexts{} : names_of_rows(group));

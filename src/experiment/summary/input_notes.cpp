@@ -69,11 +69,11 @@ std::string WarningsField::type_text() const {
 
 std::vector<std::string> with_input_warnings(std::vector<std::string> known, const InputWarnings& found,
                                              const ExperimentConfig& config) {
-  constexpr std::size_t kMostWarnings = 50;  // A study stores them for each run.
+  constexpr std::size_t kMaxWarnings = 50;  // A study stores them for each run.
   for (const auto& [file, what] : found.list()) {
-    if (known.size() == kMostWarnings)
+    if (known.size() == kMaxWarnings)
       known.emplace_back("the inputs have more warnings than these; `stakemine validate` prints all");
-    if (known.size() > kMostWarnings) break;
+    if (known.size() > kMaxWarnings) break;
     std::string warning = warning_in_result(file, what, config);
     if (std::ranges::count(known, warning) == 0) known.push_back(std::move(warning));
   }

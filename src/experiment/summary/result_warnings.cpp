@@ -65,7 +65,7 @@ class ResultWarnings {
   }
 
   void check_own_work(const tasks::OwnWorkReport& work) {
-    constexpr double kLeast_s = 1e-3, kShareOfImbalance = 0.25, kShareOfMerging = 0.1;
+    constexpr double kMin_s = 1e-3, kShareOfImbalance = 0.25, kShareOfMerging = 0.1;
     if (work.missing_shards > 0)
       warn_of_rounds("missing_shards", work.incomplete_rounds, "the result is incomplete, because shards are missing");
     if (work.empty_shards > 0) warn_of("empty_result", "the empty result of a free rider was accepted");
@@ -73,10 +73,10 @@ class ResultWarnings {
       warn_of("unprofiled_work", "the time of your work is assumed; `profile` measures it");
     if (!work.measured_shard_s || work.has_costs) return;
     const double one_round_s = round_s(summary_).value_or(0);
-    if (work.measured_imbalance_s >= std::max(kLeast_s, kShareOfImbalance * one_round_s))
+    if (work.measured_imbalance_s >= std::max(kMin_s, kShareOfImbalance * one_round_s))
       warn_of("unprofiled_work",
               "the shards differ much in their time; to simulate this work, measure it with `profile`");
-    if (work.merge_s >= std::max(kLeast_s, kShareOfMerging * one_round_s))
+    if (work.merge_s >= std::max(kMin_s, kShareOfMerging * one_round_s))
       warn_of("unprofiled_work",
               "merging takes over a tenth of a round; to simulate this work, measure it with `profile`");
   }
@@ -117,12 +117,12 @@ class ResultWarnings {
   // A model can order rows well although its accuracy is that of a guess. With class weights, it gives up accuracy to
   // get most rows of both classes right, which needs no warning.
   void check_threshold(const learning::ClassifierScores& scores, const learning::TestRows& rows) {
-    constexpr double kMostRows = 0.6;
+    constexpr double kMaxRows = 0.6;
     if (scores.threshold || scores.positive.empty() || !scores.figures.auc || !summary_.test_accuracy) return;
     const auto accuracy =
         statistics::share_interval(*summary_.test_accuracy, rows.independent(rows.effective_for_accuracy));
     if (accuracy.low <= rows.most_frequent_class &&
-        std::min(scores.figures.sensitivity, scores.figures.specificity) < kMostRows)
+        std::min(scores.figures.sensitivity, scores.figures.specificity) < kMaxRows)
       warn_of(
           "threshold",
           fmt::format(R"(the sensitivity is {:.1f} % and the specificity {:.1f} % for the class "{}"; for another )"
@@ -132,10 +132,10 @@ class ResultWarnings {
 
   // Among several classes, the accuracy hides that the model misses most rows of a rare one.
   void check_rare_classes(const std::vector<learning::ClassScores>& classes, const learning::TestRows& rows) {
-    constexpr std::uint64_t kFewestRows = 10;
+    constexpr std::uint64_t kMinRows = 10;
     const learning::ClassScores* worst = nullptr;
     for (const learning::ClassScores& scores : classes)
-      if (scores.rows >= kFewestRows && 2 * scores.rows * classes.size() < rows.count &&
+      if (scores.rows >= kMinRows && 2 * scores.rows * classes.size() < rows.count &&
           scores.figures.sensitivity < (worst != nullptr ? worst->figures.sensitivity : 0.5))
         worst = &scores;
     if (worst != nullptr)

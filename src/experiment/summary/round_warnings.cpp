@@ -31,19 +31,19 @@ std::string end_before_most_have_finished(const Network& network, const NetworkR
 
 // The updates of one miner are merged before the rule sees them.
 std::string buffers_of_few_miners(const ExperimentConfig& config, const NetworkRun& run) {
-  constexpr double kFewestForMajority = 3;
+  constexpr double kMinForMajority = 3;
   if (!config.protocol.is_asynchronous() || config.aggregation.rule.make()->works_on_one_update()) return {};
   const std::uint64_t buffer = config.protocol.asynchronous.value_or(protocol::AsynchronousConfig{}).buffer;
-  if (static_cast<double>(buffer) < kFewestForMajority) return {};  // The config's own warning covers this.
+  if (static_cast<double>(buffer) < kMinForMajority) return {};  // The config's own warning covers this.
   const auto few = std::ranges::count_if(run.rounds, [](const protocol::RoundRecord& round) {
     const double miners = round["participants"].value_or(0);
-    return miners > 0 && miners < kFewestForMajority;
+    return miners > 0 && miners < kMinForMajority;
   });
   if (few == 0) return {};
   std::size_t working = 0;
   for (std::size_t miner = 0; miner < run.results.size(); ++miner)
     if (run.results[miner] > 0 || run.quota[miner] > 0) ++working;
-  if (static_cast<double>(working) < kFewestForMajority)
+  if (static_cast<double>(working) < kMinForMajority)
     return fmt::format(R"("{}" needs at least three miners with work to find a majority, however large the buffer is)",
                        config.aggregation.rule.name());
   return fmt::format(

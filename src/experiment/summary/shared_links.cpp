@@ -59,7 +59,7 @@ std::vector<std::pair<MinerIndex, double>> latencies_behind(const std::string& n
 }
 
 std::string miners_in_step(const Network& network, const NetworkRun& run, const RunResult& result) {
-  constexpr double kFewestTurns = 3;
+  constexpr double kMinTurns = 3;
   const protocol::Population& miners = network.population;
   const auto& jitter_s = network.model->link().jitter_s;
   if (!may_stay_in_step(network.config) || !shares_a_link(result.summary) || (jitter_s && !jitter_s->is_constant()))
@@ -72,7 +72,7 @@ std::string miners_in_step(const Network& network, const NetworkRun& run, const 
   // Every synchronous round begins in step, also with real miners.
   const double beginnings = network.config.protocol.is_asynchronous() ? 1 : static_cast<double>(run.totals.rounds());
   const double end_s = result.summary.virtual_time_s, count = miners.size(), full_s = run.busiest_link.busy_s;
-  if (run.totals["results"].sum.value() < kFewestTurns * count * beginnings) return {};
+  if (run.totals["results"].sum.value() < kMinTurns * count * beginnings) return {};
   // Miners in step wait for each other's transfers, and the link is idle while they compute.
   const double computing_s = std::reduce(result.miners.compute_s.begin(), result.miners.compute_s.end()) / count;
   if (std::min({full_s, end_s - full_s, computing_s}) < kNotableShareOfRun * end_s) return {};
@@ -86,7 +86,7 @@ std::string miners_in_step(const Network& network, const NetworkRun& run, const 
 std::string packet_loss(const Network& network, const NetworkRun& run, const RunResult& result) {
   const Summary& summary = result.summary;
   constexpr double kFullShare = 1.0 / 3, kRoundTrips = 8, kNotableIfUnequal = 0.1, kNotableIfEqual = 0.25;
-  constexpr double kLeastOverload = 2, kBitsPerByte = 8;
+  constexpr double kMinOverload = 2, kBitsPerByte = 8;
   const double full_s = run.upload_link.busy_s;
   if (full_s < kFullShare * summary.virtual_time_s) return {};
   // Miners that work at their own pace may use a link in turns.
@@ -104,7 +104,7 @@ std::string packet_loss(const Network& network, const NetworkRun& run, const Run
   if (latencies_s.size() < 2) return {};
   // No queue overflows unless the miners' own links are together much wider than the shared one.
   const double own_bits = kBitsPerByte * run.hub.value_or(network::HubTraffic{}).received_bytes / miners.size();
-  if (full_s < kLeastOverload * own_bits * static_cast<double>(latencies_s.size()) / own_bps) return {};
+  if (full_s < kMinOverload * own_bits * static_cast<double>(latencies_s.size()) / own_bps) return {};
   // In asynchronous mode, a miner's turn takes the place of a round.
   const auto workers = std::ranges::count_if(result.miners.results, [](std::uint64_t results) { return results > 0; });
   const double turns = is_asynchronous ? run.totals["results"].sum.value() / static_cast<double>(workers)

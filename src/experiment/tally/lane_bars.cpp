@@ -158,9 +158,9 @@ std::vector<LaneBars::Bar> LaneBars::visible(std::span<const Bar> bars, Duration
 
 // Times are rounded to the fifth digit of the round's duration, and shares of time to whole per cent.
 void LaneBars::write(std::span<const Bar> bars, Lane& lane) const {
-  constexpr std::int64_t kMostSteps = 100'000;
+  constexpr std::int64_t kMaxSteps = 100'000;
   Duration step{1};
-  while ((round_.until - round_.from) / step >= kMostSteps) step *= 10;
+  while ((round_.until - round_.from) / step >= kMaxSteps) step *= 10;
   const auto rounded_s = [&](Duration time) { return seconds(step * std::llround(seconds(time) / seconds(step))); };
   for (const Bar& bar : bars) {
     const double time_share = std::round(100 * seconds(bar.busy) / seconds(bar.until - bar.from)) / 100;
@@ -175,7 +175,7 @@ void LaneBars::write(std::span<const Bar> bars, Lane& lane) const {
 }
 
 std::vector<Lane> LaneBars::merged() const {
-  constexpr std::size_t kMostBytes = 60'000, kBytesOfBar = 42;
+  constexpr std::size_t kMaxBytes = 60'000, kBytesOfBar = 42;
   constexpr int kThinnestInRound = 500;  // This is about two pixels.
   std::vector<std::vector<Bar>> shown(bars_.size());
   const Duration whole = round_.until - round_.from;
@@ -186,7 +186,7 @@ std::vector<Lane> LaneBars::merged() const {
       for (const Bar& bar : shown[lane])
         bytes += kBytesOfBar + std::to_string(bar.shards.first).size() + std::to_string(bar.shards.count).size();
     }
-    if (bytes <= kMostBytes || thinnest > whole / 2) break;
+    if (bytes <= kMaxBytes || thinnest > whole / 2) break;
   }
   std::vector<Lane> lanes = lanes_;
   for (std::size_t lane = 0; lane < lanes.size(); ++lane) write(shown[lane], lanes[lane]);

@@ -11,7 +11,7 @@
 namespace stakemine::experiment {
 namespace {
 
-constexpr std::size_t kMostLanes = 40, kLargestLanes = 12, kMostAwaitedLanes = 8;
+constexpr std::size_t kMaxLanes = 40, kLargestLanes = 12, kMaxAwaitedLanes = 8;
 
 auto by_descending_stake(const stake::StakeTable& stakes) {
   return [&stakes](MinerIndex a, MinerIndex b) {
@@ -34,7 +34,7 @@ std::vector<MinerIndex> largest_and_spread(const stake::StakeTable& stakes) {
   std::ranges::partial_sort_copy(all, chosen, by_descending_stake(stakes));
   add_spread(sample, std::move(all), kSample);
   std::ranges::sort(sample, by_descending_stake(stakes));
-  add_spread(chosen, std::move(sample), kMostLanes);
+  add_spread(chosen, std::move(sample), kMaxLanes);
   return chosen;
 }
 
@@ -61,7 +61,7 @@ std::vector<MinerIndex> LaneRecorder::awaited_miners(const protocol::RoundRecord
   constexpr double kNotableShare = 0.05;
   std::vector<MinerIndex> miners;
   const auto add = [&](std::optional<MinerIndex> miner) {
-    if (miner && miners.size() < kMostAwaitedLanes && std::ranges::count(miners, *miner) == 0) miners.push_back(*miner);
+    if (miner && miners.size() < kMaxAwaitedLanes && std::ranges::count(miners, *miner) == 0) miners.push_back(*miner);
   };
   add(round.waits.miner);
   for (const protocol::WaitPart& part : round.waits.parts)
@@ -74,11 +74,11 @@ std::vector<MinerIndex> LaneRecorder::shown_miners(const protocol::RoundRecord& 
   constexpr std::size_t kLanesOfWorkers = 8;
   std::vector<MinerIndex> shown = awaited_miners(round), largest = watched_;
   largest.resize(std::min(largest.size(), kLargestLanes));
-  add_spread(shown, largest, kMostLanes);
+  add_spread(shown, largest, kMaxLanes);
   // If few miners have work, a spread of all might miss every one of them.
-  if (kMostLanes * round["participants"].value_or(0) < static_cast<double>(kLanesOfWorkers * stakes_.units.size()))
+  if (kMaxLanes * round["participants"].value_or(0) < static_cast<double>(kLanesOfWorkers * stakes_.units.size()))
     add_spread(shown, log_.workers(), shown.size() + kLanesOfWorkers);
-  add_spread(shown, watched_, kMostLanes);
+  add_spread(shown, watched_, kMaxLanes);
   std::ranges::sort(shown, by_descending_stake(stakes_));
   return shown;
 }
