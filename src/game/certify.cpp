@@ -16,9 +16,9 @@ namespace {
 using statistics::Verdict;
 
 // If a random member gains, the table still names the members that gain in a group of up to this size.
-constexpr std::size_t kMostNamedMembers = 16;
+constexpr std::size_t kMaxNamedMembers = 16;
 // Single members, and in later searches the gains beside a certain one, are measured with at most so many pairs.
-constexpr std::uint64_t kMostMinorPairs = 256;
+constexpr std::uint64_t kMaxMinorPairs = 256;
 
 // Ranks certified candidates by verdict, then by gain, so that an undecided one is not hidden by an unprofitable one.
 std::tuple<bool, bool, bool, double> rank_of(const Candidate& candidate) {
@@ -91,7 +91,7 @@ class Certification {
   // If single members are tried, their intervals and the others each get half of the risk of an error.
   [[nodiscard]] Precision precision_of(std::size_t gains, std::uint64_t most_pairs) const {
     Precision precision{
-        .looks = {}, .tolerance = task_.tolerance, .sure_from = kSurePairs, .beside_a_gain = kMostMinorPairs};
+        .looks = {}, .tolerance = task_.tolerance, .sure_from = kSurePairs, .beside_a_gain = kMaxMinorPairs};
     if (task_.goal == SearchGoal::table) {
       precision.width = 0.1;
       precision.beside_a_gain = most_pairs;  // A designer wants a verdict on each deviation.
@@ -125,7 +125,7 @@ class Certification {
     std::ranges::stable_sort(ranked, std::greater<>{}, [](const Candidate* candidate) { return gain_of(*candidate); });
     const std::size_t quarter = members.each.size() / 4 + 1;
     for (std::size_t i = 0; i < ranked.size(); ++i)
-      if (i < quarter || is_profitable(*ranked[i]) || members.each.size() <= kMostNamedMembers)
+      if (i < quarter || is_profitable(*ranked[i]) || members.each.size() <= kMaxNamedMembers)
         promising.push_back(ranked[i]);
     return promising;
   }
@@ -159,10 +159,10 @@ class Certification {
   void try_members(std::vector<Candidate>& chosen) {
     std::erase_if(members_, [](const Members& members) {
       return !members.of->measured.failure.empty() ||
-             (is_profitable(*members.of) && members.each.size() > kMostNamedMembers);
+             (is_profitable(*members.of) && members.each.size() > kMaxNamedMembers);
     });
     const std::vector<Candidate*> certified = screen_members();
-    Precision precision = precision_of(certified.size(), std::min(task_.most_pairs, kMostMinorPairs));
+    Precision precision = precision_of(certified.size(), std::min(task_.most_pairs, kMaxMinorPairs));
     precision.gives_up_from = kSurePairs;
     measure_all(certified, precision, {});
     for (const Members& members : members_) {

@@ -19,7 +19,7 @@ std::uint64_t rounds_of_long_game(const experiment::ExperimentConfig& rules, con
   const auto rounds = static_cast<double>(run.rounds);
   const double assignments = std::max(rounds, static_cast<double>(run.messages) / 2);
   const auto longer = study::longer_length(rules, {rounds, run.virtual_time_s, assignments},
-                                           study::kMostAssignments / (2 * kSecondPairs));
+                                           study::kMaxAssignments / (2 * kSecondPairs));
   if (!longer) return 0;
   const double to_horizon = std::ceil(rounds * longer->horizon_s / run.virtual_time_s);
   return static_cast<std::uint64_t>(longer->stops_at_horizon ? std::min(longer->rounds, to_horizon) : longer->rounds);
@@ -48,14 +48,14 @@ bool gains_certainly(Candidate& candidate, const std::shared_ptr<const Setting>&
 std::optional<LongRunGain> gain_in_long_run(const Study& study, const experiment::ExperimentConfig& rules,
                                             const experiment::Summary& honest_run,
                                             std::span<const Candidate> strategies) try {
-  constexpr std::size_t kMostStrategies = 3;
+  constexpr std::size_t kMaxStrategies = 3;
   const std::uint64_t rounds = rounds_of_long_game(rules, honest_run);
   if (rounds == 0) return std::nullopt;
   const auto setting = Setting::of_rules(0, experiment::edit_config(rules, {{{"rounds"}, rounds}}));
   const PlayOptions& play = study.play;
   PairedRuns runs{setting->config,
                   {.seed = rules.seed, .threads = play.threads, .stop = play.stop, .progress = {}, .data = play.data}};
-  for (Candidate candidate : strategies.first(std::min(kMostStrategies, strategies.size())))
+  for (Candidate candidate : strategies.first(std::min(kMaxStrategies, strategies.size())))
     if (gains_certainly(candidate, setting, runs)) return LongRunGain{rounds, row_of(candidate)};
   return std::nullopt;
 } catch (const UserError& error) {

@@ -90,7 +90,7 @@ std::optional<Deviators> difference_of(const ExperimentConfig& config, std::stri
                                                        group.latency,  group.bandwidth,     group.upload,
                                                        group.download, group.capacity.get()};
     // The search itself tries the largest and the smallest stake, so any other difference comes first.
-    if (!group.work_cost.is_constant() && (is_drawn(group.work_cost) || *group.count > kMostSingleMembers))
+    if (!group.work_cost.is_constant() && (is_drawn(group.work_cost) || *group.count > kMaxSingleMembers))
       return Deviators::by_cost;
     if (is_drawn(group.stake) && std::ranges::none_of(columns, is_listed)) return Deviators::by_stake;
     if (std::ranges::any_of(columns, is_listed) || std::ranges::any_of(config.validators, has_recorded_weights) ||
@@ -168,7 +168,7 @@ std::vector<Deviation> for_each_member(const ExperimentConfig& config, const Dev
   const std::uint64_t size = owners_of(config, deviation.group);
   std::optional<Deviators> who = difference_of(config, deviation.group);
   if (!who || size < 2) return {};
-  const std::uint64_t parts = size <= kMostSingleMembers ? size : kStrata;
+  const std::uint64_t parts = size <= kMaxSingleMembers ? size : kStrata;
   if (parts < size && who == Deviators::listed && stakes_differ(config, deviation.group)) who = Deviators::by_stake;
   std::vector<Deviation> each(parts, deviation);
   for (std::uint64_t part = 0; part < parts; ++part) {
@@ -202,7 +202,7 @@ std::vector<Deviation> extreme_members(const ExperimentConfig& config, const std
     const std::vector<double> values = mean_by_owner(config, group, population.*property.column);
     if (std::ranges::adjacent_find(values, std::not_equal_to<>{}) == values.end()) continue;
     const bool keeps_numbers =
-        values.size() <= kMostSingleMembers && values == mean_by_owner(config, group, redrawn.*property.column);
+        values.size() <= kMaxSingleMembers && values == mean_by_owner(config, group, redrawn.*property.column);
     deviation.who = keeps_numbers ? Deviators::listed : Deviators::by_property;
     deviation.property = &property;
     deviation.span = is_large(config, group) ? values.size() / kPartsOfLargeGroup : 1;

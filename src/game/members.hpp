@@ -20,7 +20,7 @@
 namespace stakemine::game {
 
 /// In a group of up to so many members that differ, each is tried. A larger one is divided into strata.
-inline constexpr std::uint64_t kMostSingleMembers = 64;
+inline constexpr std::uint64_t kMaxSingleMembers = 64;
 
 [[nodiscard]] std::uint64_t owners_of(const experiment::ExperimentConfig& config, std::string_view group);
 /// The number of identities of each member that deviates.

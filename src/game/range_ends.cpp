@@ -10,7 +10,7 @@ namespace stakemine::game {
 namespace {
 
 constexpr std::uint64_t kWideningFactor = 4;
-constexpr double kLeastShare = 0.01, kLargestShare = 0.99;
+constexpr double kMinShare = 0.01, kLargestShare = 0.99;
 
 std::optional<config::Value> value_above(const config::Override& change) {
   const double number = change.value.number();
@@ -23,8 +23,8 @@ std::optional<config::Value> value_above(const config::Override& change) {
 
 // Ranges of whole numbers begin with the least one that makes a difference.
 std::optional<config::Value> value_below(const config::Override& change) {
-  if (change.value.is_unsigned_integer() || change.value.number() <= kLeastShare) return std::nullopt;
-  return change.path.back() == "share" ? kLeastShare : change.value.number() / kWideningFactor;
+  if (change.value.is_unsigned_integer() || change.value.number() <= kMinShare) return std::nullopt;
+  return change.path.back() == "share" ? kMinShare : change.value.number() / kWideningFactor;
 }
 
 double widest_of_rule(const std::string& pointer, const experiment::ExperimentConfig& config, const RuleLimits& limits,

@@ -71,9 +71,9 @@ std::string verdict_key(const Candidate& candidate, const Setting& setting, doub
 
 // Checks are drawn, so a run with few updates says little about their share.
 std::uint64_t seeds_of_costs(const experiment::ExperimentConfig& config) {
-  constexpr std::uint64_t kUpdates = 4096, kMostSeeds = 256;
+  constexpr std::uint64_t kUpdates = 4096, kMaxSeeds = 256;
   if (!config.protocol.verification) return kSeedsOfMeans;
-  return std::clamp(kUpdates / config.rounds / config.miner_count(), kSeedsOfMeans, kMostSeeds);
+  return std::clamp(kUpdates / config.rounds / config.miner_count(), kSeedsOfMeans, kMaxSeeds);
 }
 
 // Returns the strategy with the most identities, for the members that gain most from them.

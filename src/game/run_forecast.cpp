@@ -9,11 +9,11 @@ namespace stakemine::game {
 
 RunForecast::RunForecast(const Study& study)
     : game_(study.rules.game), coalitions_(static_cast<double>(study.options.size())) {
-  constexpr double kLeastPairs = 16, kMostPerCandidate = 20, kMostMeanPairs = 400;
+  constexpr double kMinPairs = 16, kMaxPerCandidate = 20, kMaxMeanPairs = 400;
   for (const Option& option : study.options) {
     const auto candidates = static_cast<double>(grid_of(option.change, "").size());
-    first_.least += static_cast<double>(kFirstPairs) * (candidates - 1) + kLeastPairs;
-    first_.most += kMostPerCandidate * candidates + std::min(kMostMeanPairs, static_cast<double>(game_.pairs));
+    first_.least += static_cast<double>(kFirstPairs) * (candidates - 1) + kMinPairs;
+    first_.most += kMaxPerCandidate * candidates + std::min(kMaxMeanPairs, static_cast<double>(game_.pairs));
   }
 }
 
@@ -50,12 +50,12 @@ RunForecast::Range RunForecast::runs_of(Part part, Range first) const {
       break;
   }
   // Gains near a threshold need many pairs, however clear the present ones are. The config's own rules get more pairs.
-  constexpr double kMostOfBuiltIn = 4000, kStepsOfRule = 16, kLeastPairsOfStep = 256;
+  constexpr double kMaxOfBuiltIn = 4000, kStepsOfRule = 16, kMinPairsOfStep = 256;
   Range repairs = if_exploitable(kRepairs);
   if (repairs.most == 0 || (game_.repairs && game_.repairs->empty())) return {};
-  const double pairs = std::max(kLeastPairsOfStep, static_cast<double>(game_.pairs));
+  const double pairs = std::max(kMinPairsOfStep, static_cast<double>(game_.pairs));
   repairs.most = std::max(
-      repairs.most, game_.repairs ? static_cast<double>(game_.repairs->size()) * kStepsOfRule * pairs : kMostOfBuiltIn);
+      repairs.most, game_.repairs ? static_cast<double>(game_.repairs->size()) * kStepsOfRule * pairs : kMaxOfBuiltIn);
   return repairs;
 }
 

@@ -9,7 +9,7 @@ namespace stakemine::game {
 namespace {
 
 // Each number multiplies the candidates by up to seven.
-constexpr std::size_t kMostVariedNumbers = 2;
+constexpr std::size_t kMaxVariedNumbers = 2;
 
 // The first keys of the pointers that an option sets.
 std::set<std::string> fields_of(const Option& option) {
@@ -84,7 +84,7 @@ std::vector<std::string> vary_numbers(Option& option) {
   std::vector<config::AxisConfig>& axes = option.change.axes;
   for (const config::Override& number : numbers) {
     const std::string pointer = config::pointer_of(number.path);
-    if (pointers.size() == kMostVariedNumbers || std::ranges::count(axes, pointer, &config::AxisConfig::pointer) > 0)
+    if (pointers.size() == kMaxVariedNumbers || std::ranges::count(axes, pointer, &config::AxisConfig::pointer) > 0)
       continue;
     axes.emplace_back().pointer = pointers.emplace_back(pointer);
     axes.back().values = values_around(number.value);
