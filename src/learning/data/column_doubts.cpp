@@ -50,10 +50,10 @@ LabelShares shares_of_labels(const std::vector<std::uint32_t>& labels, std::span
 // A measurement such as the weight repeats in all rows of a patient, and so does the label. A model reads it as a
 // quantity, so only its order can give the label away. A code has few values, or many rows for each whole number.
 bool is_measurement(std::span<const ValueAndLabel> sorted, FieldKind kind, double values) {
-  constexpr double kMostCodes = 12, kMostRowsOfPatient = 8;
-  if (kind == FieldKind::text || values <= kMostCodes) return false;
+  constexpr double kMaxCodes = 12, kMaxRowsOfPatient = 8;
+  if (kind == FieldKind::text || values <= kMaxCodes) return false;
   const auto has_fraction = [](const ValueAndLabel& entry) { return entry.first != std::floor(entry.first); };
-  return kind == FieldKind::date || static_cast<double>(sorted.size()) <= kMostRowsOfPatient * values ||
+  return kind == FieldKind::date || static_cast<double>(sorted.size()) <= kMaxRowsOfPatient * values ||
          std::ranges::any_of(sorted, has_fraction);
 }
 
@@ -61,7 +61,7 @@ bool is_measurement(std::span<const ValueAndLabel> sorted, FieldKind kind, doubl
 // a coincidence.
 std::optional<Leak::Kind> leak_of_classes(std::span<const ValueAndLabel> sorted, FieldKind kind,
                                           const LabelShares& shares, double columns) {
-  constexpr double kMostErrors = 0.02, kLeastSurprise = 9, kLeastChanges = 9, kMostChanges = 0.1;
+  constexpr double kMaxErrors = 0.02, kMinSurprise = 9, kMinChanges = 9, kMaxChanges = 0.1;
   double values = 0, errors = 0, changes = 0;  // errors: if each value predicts its most frequent label
   for (std::size_t begin = 0, end = 0; begin < sorted.size(); begin = end) {
     std::size_t most = 0;
@@ -74,33 +74,33 @@ std::optional<Leak::Kind> leak_of_classes(std::span<const ValueAndLabel> sorted,
     values += 1;
     errors += static_cast<double>(end - begin - most);
   }
-  if (shares.classes < 2 || errors > kMostErrors * shares.minority) return std::nullopt;
+  if (shares.classes < 2 || errors > kMaxErrors * shares.minority) return std::nullopt;
   const auto rows = static_cast<double>(sorted.size());
   const double surprise = -std::log(shares.alike) * (rows - values);
   const double by_chance = rows * (1 - shares.alike);
-  const bool is_sorted = changes < std::max(shares.classes, kMostChanges * by_chance);
-  if (2 * values <= rows && surprise > kLeastSurprise + std::log(columns) &&
+  const bool is_sorted = changes < std::max(shares.classes, kMaxChanges * by_chance);
+  if (2 * values <= rows && surprise > kMinSurprise + std::log(columns) &&
       (is_sorted || !is_measurement(sorted, kind, values)))
     return Leak::Kind::by_value;
-  if (kind != FieldKind::text && is_sorted && by_chance >= std::max(kLeastChanges, 3 * shares.classes))
+  if (kind != FieldKind::text && is_sorted && by_chance >= std::max(kMinChanges, 3 * shares.classes))
     return Leak::Kind::by_order;
   return std::nullopt;
 }
 
 // Whether a column of codes tells one of several classes from the others.
 bool tells_one_class(std::span<const ValueAndLabel> sorted, FieldKind kind, double columns) {
-  constexpr std::size_t kMostCodes = 12, kMostClasses = 20;
+  constexpr std::size_t kMaxCodes = 12, kMaxClasses = 20;
   std::set<double> codes;
   std::map<std::uint32_t, double> rows_of_class;
   for (const auto& [value, label] : sorted) {
     codes.insert(value);
     rows_of_class[label] += 1;
-    if (codes.size() > kMostCodes || rows_of_class.size() > kMostClasses) return false;
+    if (codes.size() > kMaxCodes || rows_of_class.size() > kMaxClasses) return false;
   }
   if (rows_of_class.size() < 3) return false;
   const auto all = static_cast<double>(sorted.size());
   return std::ranges::any_of(rows_of_class, [&](const auto& class_rows) {
-    constexpr double kLeastRows = 10;
+    constexpr double kMinRows = 10;
     std::vector<ValueAndLabel> against_rest;
     for (const auto& [value, label] : sorted) against_rest.emplace_back(value, label == class_rows.first ? 1 : 0);
     std::ranges::sort(against_rest);
@@ -108,14 +108,13 @@ bool tells_one_class(std::span<const ValueAndLabel> sorted, FieldKind kind, doub
     const LabelShares shares{.classes = 2,
                              .minority = std::min(class_rows.second, all - class_rows.second),
                              .alike = share * share + (1 - share) * (1 - share)};
-    return shares.minority >= kLeastRows &&
-           leak_of_classes(against_rest, kind, shares, columns) == Leak::Kind::by_value;
+    return shares.minority >= kMinRows && leak_of_classes(against_rest, kind, shares, columns) == Leak::Kind::by_value;
   });
 }
 
 bool is_proportional(const Matrix& fields, std::size_t column, const std::vector<double>& targets,
                      std::span<const std::size_t> rows) {
-  constexpr double kLeastRows = 10, kLeastSquaredCorrelation = 0.9999;
+  constexpr double kMinRows = 10, kMinSquaredCorrelation = 0.9999;
   double count = 0, mean_x = 0, mean_y = 0, xx = 0, yy = 0, xy = 0;
   for (const std::size_t row : rows) {
     const double x = fields.row(row)[column], y = targets[row];
@@ -128,7 +127,7 @@ bool is_proportional(const Matrix& fields, std::size_t column, const std::vector
     yy += dy * (y - mean_y);
     xy += dx * (y - mean_y);
   }
-  return count >= kLeastRows && xy * xy > kLeastSquaredCorrelation * xx * yy;
+  return count >= kMinRows && xy * xy > kMinSquaredCorrelation * xx * yy;
 }
 
 // The placeholders of a column, and the range of its other numbers.
@@ -176,7 +175,7 @@ class PlaceholderSearch {
 std::vector<std::size_t> rows_marked_as_class(const Matrix& fields, std::size_t column,
                                               const std::vector<std::uint32_t>& labels,
                                               std::span<const std::size_t> rows) {
-  constexpr double kLeastSurprise = 3;
+  constexpr double kMinSurprise = 3;
   std::map<double, std::vector<std::size_t>> by_value;
   for (const std::size_t row : rows) {
     const double value = fields.row(row)[column];
@@ -188,7 +187,7 @@ std::vector<std::size_t> rows_marked_as_class(const Matrix& fields, std::size_t 
     const double share = static_cast<double>(std::ranges::count_if(rows, is_alike)) / static_cast<double>(rows.size());
     const double surprise = -std::log(share) * static_cast<double>(entry.second.size());
     if (std::ranges::all_of(entry.second, is_alike) &&
-        surprise > kLeastSurprise + std::log(static_cast<double>(fields.columns)))
+        surprise > kMinSurprise + std::log(static_cast<double>(fields.columns)))
       return std::move(entry.second);
   }
   return {};
@@ -211,11 +210,11 @@ std::optional<double> find_placeholder(ConstMatrix numbers, std::size_t column) 
 
 std::string doubt_of_spread_label(const std::vector<std::string>& header, const CsvColumns& columns,
                                   const Matrix& fields, const CsvRows& rows) {
-  constexpr std::size_t kMostRows = 1024, kShown = 8;
-  constexpr double kMostErrors = 0.05;
+  constexpr std::size_t kMaxRows = 1024, kShown = 8;
+  constexpr double kMaxErrors = 0.05;
   const std::vector<std::uint32_t>& labels = rows.classes.labels;
   if (labels.empty()) return {};
-  const std::vector<std::size_t> sampled = spaced_rows(fields.rows, kMostRows);
+  const std::vector<std::size_t> sampled = spaced_rows(fields.rows, kMaxRows);
   std::vector<std::size_t> unmarked = sampled;
   std::vector<std::string> names;
   for (std::size_t i = 0; i < fields.columns; ++i) {
@@ -225,7 +224,7 @@ std::string doubt_of_spread_label(const std::vector<std::string>& header, const 
       names.push_back(config::shown_text(header[columns.features[i].index]));
   }
   if (names.size() < 2 ||
-      shares_of_labels(labels, unmarked).minority > kMostErrors * shares_of_labels(labels, sampled).minority)
+      shares_of_labels(labels, unmarked).minority > kMaxErrors * shares_of_labels(labels, sampled).minority)
     return {};
   return fmt::format(
       R"(the columns "{}"{} together tell "{}" in nearly all rows, so the scores may be too good; if they )"
@@ -235,9 +234,9 @@ std::string doubt_of_spread_label(const std::vector<std::string>& header, const 
 }
 
 std::vector<Leak> find_leaks(const CsvColumns& columns, const Matrix& fields, const CsvRows& rows) {
-  constexpr std::size_t kMostValues = std::size_t{1} << 18, kLeastRows = 64, kMostRows = 1024;
+  constexpr std::size_t kMaxValues = std::size_t{1} << 18, kMinRows = 64, kMaxRows = 1024;
   if (fields.columns == 0) return {};
-  const auto sampled = spaced_rows(fields.rows, std::clamp(kMostValues / fields.columns, kLeastRows, kMostRows));
+  const auto sampled = spaced_rows(fields.rows, std::clamp(kMaxValues / fields.columns, kMinRows, kMaxRows));
   const std::vector<std::uint32_t>& labels = rows.classes.labels;
   const LabelShares shares = labels.empty() ? LabelShares{} : shares_of_labels(labels, sampled);
   std::vector<Leak> leaks;
@@ -346,7 +345,7 @@ std::string doubt_of_unknown_class(const std::string& label, const std::vector<s
 }
 
 std::string doubt_of_repeated_identifier(const config::TableReader& table, std::size_t column) {
-  constexpr std::size_t kLeastValues = 20, kRowsForEachRepeat = 10;  // Fewer values are more likely wards or devices.
+  constexpr std::size_t kMinValues = 20, kRowsForEachRepeat = 10;  // Fewer values are more likely wards or devices.
   ColumnProfile named;
   named.name = table.header()[column];
   named.has_repeated_values = true;
@@ -359,7 +358,7 @@ std::string doubt_of_repeated_identifier(const config::TableReader& table, std::
     values.insert(row[column]);
     ++rows;
   }
-  if (values.size() < (is_person ? 1 : kLeastValues) || kRowsForEachRepeat * (rows - values.size()) < rows) return {};
+  if (values.size() < (is_person ? 1 : kMinValues) || kRowsForEachRepeat * (rows - values.size()) < rows) return {};
   return fmt::format(R"(column "{}" has only {} different values in its first {} rows; if it names patients, the same )"
                      "ones are trained on and tested, and the scores may be too good; name it as "
                      R"("group_column")",
@@ -394,7 +393,7 @@ std::string doubt_of_amounts_as_classes(const std::string& label, const std::vec
 
 void warn_of_doubts(const std::string& file, const std::vector<std::string>& header, const CsvColumns& columns,
                     const Matrix& fields, const CsvRows& rows) {
-  constexpr std::size_t kMostShown = 20;
+  constexpr std::size_t kMaxShown = 20;
   const std::string amounts = doubt_of_amounts_as_classes(header[columns.label], rows.classes.index.names());
   std::vector<std::string> doubts{doubt_of_spellings(header[columns.label], rows.classes.index.names()),
                                   amounts.empty() ? doubt_of_single_rows(header[columns.label], rows.classes) : amounts,
@@ -406,9 +405,9 @@ void warn_of_doubts(const std::string& file, const std::vector<std::string>& hea
     doubts.push_back(doubt_of_spellings(header[columns.features[i].index], rows.texts[i].names()));
   for (std::string& doubt : doubts_of_placeholders(header, columns, fields, rows)) doubts.push_back(std::move(doubt));
   std::erase(doubts, "");
-  for (std::size_t i = 0; i < std::min(doubts.size(), kMostShown); ++i) warn_of_input(file, doubts[i]);
-  if (doubts.size() > kMostShown)
-    warn_of_input(file, fmt::format("{} more warnings like these are not shown", doubts.size() - kMostShown));
+  for (std::size_t i = 0; i < std::min(doubts.size(), kMaxShown); ++i) warn_of_input(file, doubts[i]);
+  if (doubts.size() > kMaxShown)
+    warn_of_input(file, fmt::format("{} more warnings like these are not shown", doubts.size() - kMaxShown));
 }
 
 }  // namespace stakemine::learning

@@ -185,7 +185,7 @@ std::size_t label_by_position(const CsvProfile& profile, std::span<const LabelCa
 // Neighbouring amounts are about equally frequent, so their histogram has one peak and a thin tail. The codes of
 // classes have similar frequencies, or unrelated ones.
 bool has_histogram_of_amounts(const ColumnProfile& column) {
-  constexpr double kLeastPeakOverTail = 8, kMostRoughness = 1.3;
+  constexpr double kMinPeakOverTail = 8, kMaxRoughness = 1.3;
   std::map<double, double> rows_of;
   for (const auto& [text, count] : column.values)
     if (double number = 0; config::parse_number(text, number)) rows_of[number] += static_cast<double>(count);
@@ -197,7 +197,7 @@ bool has_histogram_of_amounts(const ColumnProfile& column) {
     last = rows;
   }
   // With a single peak, the steps up and down add up to twice its height.
-  return peak > kLeastPeakOverTail * last && steps + last <= kMostRoughness * 2 * peak && 2 * peak < all;
+  return peak > kMinPeakOverTail * last && steps + last <= kMaxRoughness * 2 * peak && 2 * peak < all;
 }
 
 // Returns the column of the first fitting candidate that mentions a word. Earlier words have priority.
@@ -254,13 +254,13 @@ bool is_name_of_amount(std::string_view name) {
 }
 
 bool holds_quantity(const ColumnProfile& column) {
-  constexpr std::size_t kMostGrades = 10, kFewValues = 4;
+  constexpr std::size_t kMaxGrades = 10, kFewValues = 4;
   const std::size_t values = column.values.size();
   if (column.kind != FieldKind::number) return false;
   // Tariffs and days repeat as classes do. But a "cost" of 1, 2 or 3 is a grade.
   if (values > 2 && column.greatest > kFewValues && is_name_of_amount(column.name)) return true;
   // Grades may have fractions, but some of them would repeat.
-  if (values <= kMostGrades) return values > kFewValues && !column.has_whole_numbers && !column.has_repeated_values;
+  if (values <= kMaxGrades) return values > kFewValues && !column.has_whole_numbers && !column.has_repeated_values;
   // A small table cannot have many different numbers. But classes would be whole numbers, and would repeat. Counts such
   // as days leave gaps between their rare large values.
   std::uint64_t rows = 0;
@@ -370,12 +370,12 @@ bool has_name_of_identifier(const ColumnProfile& column) {
 }
 
 bool names_rows(const ColumnProfile& column, std::uint64_t rows) {
-  constexpr std::size_t kFew = CsvProposal::kMostClasses, kLeastTexts = 8;
+  constexpr std::size_t kFew = CsvProposal::kMostClasses, kMinTexts = 8;
   const std::size_t values = column.values.size();
   // A column of few different values, such as "smoker_no", is a feature whatever its name.
   if (2 * values > std::min<std::uint64_t>(rows, 2 * kFew) && has_name_of_identifier(column)) return true;
   if (column.kind == FieldKind::text)
-    return (values >= kLeastTexts && 10 * values >= 9 * rows) || (values > kFew && 3 * values > 2 * rows);
+    return (values >= kMinTexts && 10 * values >= 9 * rows) || (values > kFew && 3 * values > 2 * rows);
   const bool is_consecutive = column.missing == 0 && column.greatest - column.least == static_cast<double>(rows - 1) &&
                               (column.has_many_values() || values == rows);
   return column.kind == FieldKind::number && rows > kFew && (column.ascends || is_consecutive);

@@ -107,7 +107,7 @@ bool has_texts_like_numbers(const ColumnProfile& column) {
 constexpr const char* kTooManyTexts = "too many texts";
 
 std::string reason_to_ignore(const ColumnProfile& column, std::uint64_t rows) {
-  constexpr std::size_t kMostFeaturesOfColumn = 100;
+  constexpr std::size_t kMaxFeaturesOfColumn = 100;
   if (column.values.empty() && column.formulas_without_value > 0) return "formulas have no saved values";
   if (column.values.size() < 2) return column.values.empty() ? "no values" : "only one value";
   if (divides_rows(column)) return "divides the rows";
@@ -117,7 +117,7 @@ std::string reason_to_ignore(const ColumnProfile& column, std::uint64_t rows) {
                             (column.has_repeated_values || has_texts_like_numbers(column));
     return is_no_name ? kTooManyTexts : "names the rows";
   }
-  if (column.kind == FieldKind::text && column.values.size() > kMostFeaturesOfColumn) return kTooManyTexts;
+  if (column.kind == FieldKind::text && column.values.size() > kMaxFeaturesOfColumn) return kTooManyTexts;
   return "";
 }
 

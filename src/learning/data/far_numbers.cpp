@@ -19,12 +19,12 @@ class FarNumberSearch {
  public:
   /// Finds the usual numbers of the column in some of its rows.
   FarNumberSearch(ConstMatrix numbers, std::size_t column) : column_(column) {
-    constexpr std::size_t kSampledRows = 128, kLeastRows = 20;
+    constexpr std::size_t kSampledRows = 128, kMinRows = 20;
     constexpr double kUsualSpreads = 3;
     std::vector<double> sample;
     for (const std::size_t row : spaced_rows(numbers.rows, kSampledRows))
       if (const double number = numbers.row(row)[column]; !std::isnan(number)) sample.push_back(number);
-    if (sample.size() < kLeastRows) return;
+    if (sample.size() < kMinRows) return;
     std::ranges::sort(sample);
     middle_ = sample[sample.size() / 2];
     near_ = kUsualSpreads * (sample[sample.size() * 9 / 10] - sample[sample.size() / 10]);
@@ -100,12 +100,12 @@ void find_lines(config::TableReader reader, std::vector<FarNumbers>& found) {
 }  // namespace
 
 void warn_of_far_numbers(const CsvTable& table, const CsvSource::Options& options) {
-  constexpr std::size_t kMostShown = 5;
+  constexpr std::size_t kMaxShown = 5;
   std::vector<FarNumbers> found;
   find_far_numbers({table.rows.targets.data(), table.rows.targets.size(), 1}, {{table.load.columns.label}}, found);
   find_far_numbers(table.fields.view(), table.load.columns.features, found);
   const std::size_t columns = found.size();
-  found.resize(std::min(columns, kMostShown));
+  found.resize(std::min(columns, kMaxShown));
   if (columns > 0 && config::FileStamp::of(options.path.path).is_regular)
     find_lines(open_table(options, {.memory_bytes = table.load.memory_bytes}), found);
   for (const FarNumbers& far : found)
@@ -115,8 +115,8 @@ void warn_of_far_numbers(const CsvTable& table, const CsvSource::Options& option
                     "if that is a typing error, correct it",
                     config::shown_text(table.header[far.column]), far.farthest,
                     far.count == 1 ? "is" : fmt::format("and {} more are", far.count - 1)));
-  if (columns > kMostShown)
-    warn_of_input(table.place, fmt::format("{} more column(s) have such numbers", columns - kMostShown));
+  if (columns > kMaxShown)
+    warn_of_input(table.place, fmt::format("{} more column(s) have such numbers", columns - kMaxShown));
 }
 
 }  // namespace stakemine::learning

@@ -14,11 +14,11 @@ namespace stakemine::learning {
 namespace {
 
 std::optional<NumberSpread> spread_of(std::size_t rows, const std::function<double(std::size_t)>& number_in) {
-  constexpr std::size_t kLeastNumbers = 8, kMostRows = 512;
+  constexpr std::size_t kMinNumbers = 8, kMaxRows = 512;
   std::vector<double> numbers;
-  for (std::size_t row = 0; row < rows; row += 1 + rows / kMostRows)
+  for (std::size_t row = 0; row < rows; row += 1 + rows / kMaxRows)
     if (const double number = number_in(row); !std::isnan(number)) numbers.push_back(number);
-  if (numbers.size() < kLeastNumbers) return std::nullopt;
+  if (numbers.size() < kMinNumbers) return std::nullopt;
   std::ranges::sort(numbers);
   const auto at = [&](std::size_t percent) { return numbers[numbers.size() * percent / 100]; };
   return NumberSpread{at(10), at(25), at(50), at(75), at(90)};
@@ -72,19 +72,19 @@ std::vector<const FileTraits*> files_with_another_pair(std::span<const FileTrait
 
 // A column gets one warning, which describes the first of these files and ends with the others.
 std::string further_differing_files(std::span<const FileTraits* const> differing) {
-  constexpr std::size_t kMostNamed = 4;
+  constexpr std::size_t kMaxNamed = 4;
   std::string text;
-  for (std::size_t i = 1; i < std::min(differing.size(), kMostNamed); ++i)
+  for (std::size_t i = 1; i < std::min(differing.size(), kMaxNamed); ++i)
     text += (i == 1 ? "; the column also differs in " : ", ") + differing[i]->path;
-  return differing.size() > kMostNamed ? fmt::format("{} and {} more", text, differing.size() - kMostNamed) : text;
+  return differing.size() > kMaxNamed ? fmt::format("{} and {} more", text, differing.size() - kMaxNamed) : text;
 }
 
 // Patients differ between hospitals, too. So the usual numbers must lie apart, and by a factor.
 bool is_on_larger_scale(const NumberSpread& large, const NumberSpread& small) {
-  constexpr double kLeastFactor = 2, kSureFactor = 8;
+  constexpr double kMinFactor = 2, kSureFactor = 8;
   if (small.median <= 0 || small.low == small.high || large.low == large.high) return false;
   const double factor = large.median / small.median;
-  return (factor >= kLeastFactor && large.low > small.high) || (factor >= kSureFactor && large.lower > small.upper);
+  return (factor >= kMinFactor && large.low > small.high) || (factor >= kSureFactor && large.lower > small.upper);
 }
 
 // A hospital that does not measure something may write 0 for it.
@@ -114,7 +114,7 @@ std::string difference_of_numbers(const ColumnTraits& traits, const ColumnTraits
 
 FileTraits traits_of_file(const config::TableReader& table, const CsvColumns& columns, const Matrix& fields,
                           const CsvRows& rows) {
-  constexpr std::size_t kMostCodes = 4;  // A column with more texts, such as the wards, may well differ between files.
+  constexpr std::size_t kMaxCodes = 4;  // A column with more texts, such as the wards, may well differ between files.
   FileTraits file{.path = table.path(), .columns = {}};
   file.columns.push_back({.name = table.header()[columns.label],
                           .unit = rows.targets.empty() ? "" : table.unit(columns.label),
@@ -128,18 +128,18 @@ FileTraits traits_of_file(const config::TableReader& table, const CsvColumns& co
       traits.spread = spread_of(fields.rows, [&](std::size_t row) { return fields.row(row)[i]; });
     }
     traits.texts = values_in_one_spelling(rows.texts[i].names());
-    if (traits.texts.size() < 2 || traits.texts.size() > kMostCodes) traits.texts.clear();
+    if (traits.texts.size() < 2 || traits.texts.size() > kMaxCodes) traits.texts.clear();
   }
   return file;
 }
 
 void warn_of_differences(std::span<const FileTraits> files) {
-  constexpr std::size_t kMostWarnings = 20;
+  constexpr std::size_t kMaxWarnings = 20;
   const FileTraits& first = files.front();
   std::size_t warnings = 0;
   for (std::size_t column = 0; column < first.columns.size(); ++column) {
     const auto warn = [&](const std::vector<const FileTraits*>& differing, const std::string& what) {
-      if (++warnings > kMostWarnings) return;
+      if (++warnings > kMaxWarnings) return;
       const FileTraits& file = *differing.front();
       warn_of_input(file.path, fmt::format(R"(column "{}" {}{})", config::shown_text(file.columns[column].name), what,
                                            further_differing_files(differing)));
@@ -158,8 +158,8 @@ void warn_of_differences(std::span<const FileTraits> files) {
       if (!difference(file).empty()) others.push_back(&file);
     if (!others.empty()) warn(others, difference(*others.front()));
   }
-  if (warnings > kMostWarnings)
-    warn_of_input(first.path, fmt::format("{} more columns differ between the files", warnings - kMostWarnings));
+  if (warnings > kMaxWarnings)
+    warn_of_input(first.path, fmt::format("{} more columns differ between the files", warnings - kMaxWarnings));
 }
 
 }  // namespace stakemine::learning

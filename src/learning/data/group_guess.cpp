@@ -51,7 +51,7 @@ bool is_name_of_person(std::string_view column) {
 
 std::optional<std::size_t> guess_group(const CsvProposal& proposal, std::span<const std::string> files,
                                        const config::TextRequest& request) {
-  constexpr std::size_t kLeastPersons = 6, kLeastOthers = 20;  // Fewer values are more likely wards or devices.
+  constexpr std::size_t kMinPersons = 6, kMinOthers = 20;  // Fewer values are more likely wards or devices.
   constexpr std::size_t kRowsForEachRepeat = 20;
   const CsvProfile& profile = proposal.profile;
   const std::size_t holders = proposal.holder ? profile.columns[*proposal.holder].values.size() : files.size();
@@ -65,7 +65,7 @@ std::optional<std::size_t> guess_group(const CsvProposal& proposal, std::span<co
     if (!is_person && !has_name_of_identifier(column)) continue;
     // Each file may number its rows from 1, so only repeats within a file count.
     const std::size_t values = different_values_in(column, files, request);
-    if (values < (is_person ? kLeastPersons : kLeastOthers) || values < 2 * holders) continue;
+    if (values < (is_person ? kMinPersons : kMinOthers) || values < 2 * holders) continue;
     if (kRowsForEachRepeat * values > (kRowsForEachRepeat - 1) * (profile.rows - column.missing)) continue;
     if (const std::pair rank{!is_person, values}; !best || rank < best_rank) {
       best = i;

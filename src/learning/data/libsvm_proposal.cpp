@@ -51,7 +51,7 @@ double usual_length_of_rows(const Dataset& data) {
 
 std::optional<LibsvmProposal> propose_for_libsvm(const std::string& file, const config::TableFormat& format,
                                                  std::optional<Target> target) {
-  constexpr std::uint64_t kMostDenseFeatures = 1024, kMostDenseNumbers = std::uint64_t{1} << 25;
+  constexpr std::uint64_t kMaxDenseFeatures = 1024, kMaxDenseNumbers = std::uint64_t{1} << 25;
   // Scaled rows have a mean squared length of at most 2. With the bias, the curvature is at most 3, so this is stable.
   constexpr double kRateOfScaledRows = 0.5;
   const auto head = config::open_text_file(file, {.format = format, .extent = config::TextRequest::Extent::head});
@@ -60,8 +60,7 @@ std::optional<LibsvmProposal> propose_for_libsvm(const std::string& file, const 
   LibsvmProposal proposal;
   proposal.data.path = config::InputFile{file, file};
   survey_libsvm_file(proposal);
-  const bool is_small =
-      proposal.features <= kMostDenseFeatures && proposal.rows * proposal.features <= kMostDenseNumbers;
+  const bool is_small = proposal.features <= kMaxDenseFeatures && proposal.rows * proposal.features <= kMaxDenseNumbers;
   proposal.data.standardize = is_small;
   proposal.data.storage = is_small ? Storage::dense : Storage::sparse;
   CsvProposal& training = proposal.training;

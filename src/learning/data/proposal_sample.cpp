@@ -50,13 +50,13 @@ class RowSampler {
 
 // Wide tables get fewer rows, so that their features fit in little memory.
 std::uint64_t wanted_rows(const CsvProposal& proposal) {
-  constexpr std::uint64_t kMostNumbers = std::uint64_t{1} << 21, kLeastRows = 64, kMostRows = 4096;
+  constexpr std::uint64_t kMaxNumbers = std::uint64_t{1} << 21, kMinRows = 64, kMaxRows = 4096;
   std::uint64_t features = 1;
   for (std::size_t i = 0; i < proposal.profile.columns.size(); ++i) {
     const ColumnProfile& column = proposal.profile.columns[i];
     if (proposal.is_feature(i)) features += column.kind == FieldKind::text ? column.values.size() : 1;
   }
-  return std::clamp(kMostNumbers / features, kLeastRows, kMostRows);
+  return std::clamp(kMaxNumbers / features, kMinRows, kMaxRows);
 }
 
 }  // namespace
@@ -86,13 +86,13 @@ CsvFilesSource::Options data_of_proposal(const ProposalRequest& request, const C
 }
 
 CsvTable read_sample(const CsvFilesSource::Options& data, const CsvProposal& proposal) {
-  constexpr std::uint64_t kLeastRowsOfFile = 32;
+  constexpr std::uint64_t kMinRowsOfFile = 32;
   DataRequest request{.target = proposal.predicts_number ? Target::numbers : Target::classes};
   if (proposal.holder) request.placement_column = proposal.profile.columns[*proposal.holder].name;
   if (!proposal.file_miners.empty()) request.placement_column = CsvFilesSource::kFileColumn;
   const std::uint64_t step = proposal.profile.rows / wanted_rows(proposal);
   const auto sampler_of = [&](std::size_t file) -> RowChoice {
-    const std::uint64_t file_step = std::min(step, proposal.profile.rows_of_files[file] / kLeastRowsOfFile);
+    const std::uint64_t file_step = std::min(step, proposal.profile.rows_of_files[file] / kMinRowsOfFile);
     if (file_step < 2) return {};
     return RowSampler{file_step | 1U};  // An even step could meet only one of two classes.
   };

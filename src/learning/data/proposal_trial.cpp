@@ -20,13 +20,13 @@ namespace {
 // The gradients of a rare outcome are small. With the usual rate, the risks would stay far too high.
 constexpr double kUsualRate = 0.1, kRateOfRareOutcomes = 0.5;
 constexpr std::array kLargerRates{0.5, 1.0};
-constexpr std::uint64_t kUsualRounds = 100, kMostProposedRounds = 2000;
+constexpr std::uint64_t kUsualRounds = 100, kMaxProposedRounds = 2000;
 // Rows times parameters in one round of a trial. All its rounds together then take about two seconds at most.
-constexpr std::size_t kMostWorkOfRound = std::size_t{1} << 19, kLeastTrialRows = 16;
+constexpr std::size_t kMaxWorkOfRound = std::size_t{1} << 19, kMinTrialRows = 16;
 
 // A smaller rate gets more rounds, so that the model comes as far.
 std::uint64_t rounds_for(double rate) {
-  const double rounds = std::min(static_cast<double>(kUsualRounds) * kUsualRate / rate, double{kMostProposedRounds});
+  const double rounds = std::min(static_cast<double>(kUsualRounds) * kUsualRate / rate, double{kMaxProposedRounds});
   return std::max(kUsualRounds, static_cast<std::uint64_t>(std::llround(rounds)));
 }
 
@@ -74,9 +74,9 @@ double largest_curvature_of_holders(const Dataset& data) {
 
 // The largest of 0.1, 0.05, 0.02, 0.01 and so on that is stable, with a margin for other rows than those of the sample.
 double stable_rate(double curvature) {
-  constexpr double kMostProduct = 1.5, kLastDivisor = 1e9;
+  constexpr double kMaxProduct = 1.5, kLastDivisor = 1e9;
   double divisor = 10;
-  for (std::size_t step = 0; curvature > kMostProduct * divisor && divisor < kLastDivisor; ++step)
+  for (std::size_t step = 0; curvature > kMaxProduct * divisor && divisor < kLastDivisor; ++step)
     divisor *= step % 3 == 1 ? 2.5 : 2;
   return 1 / divisor;
 }
@@ -94,13 +94,13 @@ class TrialTrainer {
       : model_(model),
         sample_(sample),
         shape_{.features = sample.features.columns, .classes = std::max<std::size_t>(1, sample.class_names.size())} {
-    const std::size_t count = std::min(sample.train_count, kMostWorkOfRound / model.parameter_count(shape_));
+    const std::size_t count = std::min(sample.train_count, kMaxWorkOfRound / model.parameter_count(shape_));
     std::vector<std::size_t> chosen;
     for (std::size_t i = 0; i < count; ++i) chosen.push_back(i * sample.train_count / count);
     rows_ = copy_of_rows(sample, chosen);
   }
 
-  [[nodiscard]] bool has_enough_rows() const { return rows_.rows() >= std::min(kLeastTrialRows, sample_.train_count); }
+  [[nodiscard]] bool has_enough_rows() const { return rows_.rows() >= std::min(kMinTrialRows, sample_.train_count); }
   // With fewer rows, a smaller loss on them may come from learning them by heart.
   [[nodiscard]] bool has_plenty_of_rows() const { return rows_.rows() >= 10 * shape_.features && rows_.rows() >= 200; }
   [[nodiscard]] double curvature() const { return curvature_of(rows_.all().features); }
@@ -127,9 +127,9 @@ class TrialTrainer {
 
   // Compares the model with the best constant answer, row by row.
   ProposalTrial judge(const TrialDescent& descent) {
-    constexpr double kLeastTestRows = 10;  // Fewer do not show how much the errors vary.
+    constexpr double kMinTestRows = 10;  // Fewer do not show how much the errors vary.
     const std::vector<double> guess = guessing_parameters();
-    const std::size_t most_rows = kLeastTrialRows * kMostWorkOfRound / guess.size();
+    const std::size_t most_rows = kMinTrialRows * kMaxWorkOfRound / guess.size();
     const LabelledRows test = sample_.test().range(0, std::min(sample_.test().size(), most_rows));
     const auto count = static_cast<double>(test.size());
     double trained_sum = 0;
@@ -149,7 +149,7 @@ class TrialTrainer {
             .test_rows = test.size(),
             .error = error(trained_sum),
             .error_of_guess = error(guess_sum),
-            .is_gain_clear = count >= kLeastTestRows && gain > 2 * standard_error};
+            .is_gain_clear = count >= kMinTestRows && gain > 2 * standard_error};
   }
 
  private:
@@ -188,9 +188,9 @@ TrialDescent descend_for_classes(TrialTrainer& trainer, double usual_rate, doubl
 
 // In a comparison, each holder also trains alone. The rows of a small one may need a far smaller rate than all rows.
 double rate_for_holders(const Dataset& sample, double rate_of_all, CsvProposal& proposal) {
-  constexpr double kLeastRate = kUsualRate * kUsualRounds / kMostProposedRounds;
+  constexpr double kMinRate = kUsualRate * kUsualRounds / kMaxProposedRounds;
   const double rate = std::min(rate_of_all, stable_rate(largest_curvature_of_holders(sample)));
-  if (rate == rate_of_all || rate >= 0.99 * kLeastRate) return rate;
+  if (rate == rate_of_all || rate >= 0.99 * kMinRate) return rate;
   proposal.compares = false;
   proposal.doubts.push_back(fmt::format(
       R"(the config has no "compare", because a miner that trains alone needs a learning rate of {} or less; with it, )"

@@ -12,7 +12,7 @@
 namespace stakemine::learning {
 namespace {
 
-constexpr std::size_t kMostLedgerEntries = 5;
+constexpr std::size_t kMaxLedgerEntries = 5;
 
 void count_text(std::map<std::string, std::uint64_t, std::less<>>& counts, std::string_view text, std::uint64_t rows) {
   const auto known = counts.find(text);
@@ -56,7 +56,7 @@ void RowLedger::tell(const std::string& file, const std::vector<std::string>& he
   std::string line = fmt::format("{} read, {} used, {} left out ({:.3g} %)", rows_in_words(rows_),
                                  rows_ - rows_left_out_, rows_left_out_, 100 * share);
   std::uint64_t others = rows_left_out_;
-  for (std::size_t i = 0; i < std::min(kMostLedgerEntries, entries.size()); ++i) {
+  for (std::size_t i = 0; i < std::min(kMaxLedgerEntries, entries.size()); ++i) {
     line.append(i == 0 ? ": " : ", ").append(entries[i].second);
     others -= entries[i].first;
   }
@@ -82,9 +82,9 @@ void RowLedger::warn_of_vanished(const std::string& file, const std::vector<std:
                                   "from the texts that stand for missing values",
                                   config::shown_text(text), rows_in_words(count), kind));
     }
-  if (lines.size() > kMostLedgerEntries) {
-    lines[kMostLedgerEntries] = fmt::format("{} more values vanish like these", lines.size() - kMostLedgerEntries);
-    lines.resize(kMostLedgerEntries + 1);
+  if (lines.size() > kMaxLedgerEntries) {
+    lines[kMaxLedgerEntries] = fmt::format("{} more values vanish like these", lines.size() - kMaxLedgerEntries);
+    lines.resize(kMaxLedgerEntries + 1);
   }
   for (const std::string& line : lines)
     warn_of_input(file, fmt::format(R"(column "{}": {})", config::shown_text(header[column]), line));

@@ -36,14 +36,14 @@ config::TableReader open_new_rows(const TrainedModel& trained, const NewRows& ro
 // Finds the columns of the features, and reports those that are absent. \param[out] named as the model names them.
 CsvColumns columns_of_features(const config::TableReader& table, const std::vector<Feature>& features,
                                std::vector<RawColumn>& named) {
-  constexpr std::size_t kMostProblems = 10;
+  constexpr std::size_t kMaxProblems = 10;
   CsvColumns columns;
   ColumnSearch search{table};
   std::vector<std::string> problems;
   std::size_t unlisted = 0;
   for (std::size_t i = 0; i < features.size(); ++i) {
     if (i > 0 && features[i].column == features[i - 1].column) continue;  // another text of the same column
-    if (problems.size() == kMostProblems) {
+    if (problems.size() == kMaxProblems) {
       unlisted += table.find_column(features[i].column) ? 0 : 1;
       continue;
     }
@@ -146,7 +146,7 @@ bool scale_like_training(const AppliedPreparation& preparation, std::span<double
 // \param prepared [n, d] after scale_like_training().
 std::vector<std::string> unusual_values(const std::vector<Feature>& features, const KnownTexts& known,
                                         const std::vector<RawColumn>& columns, const Matrix& prepared) {
-  constexpr double kMostDeviations = 10;
+  constexpr double kMaxDeviations = 10;
   std::vector<std::string> warnings;
   for (const RawColumn& column : columns) {
     const auto unknown = std::ranges::find_if(column.texts, [&](const std::string& text) {
@@ -159,7 +159,7 @@ std::vector<std::string> unusual_values(const std::vector<Feature>& features, co
   for (std::size_t i = 0; i < features.size(); ++i) {
     if (features[i].kind == FieldKind::text || features[i].deviation == 1) continue;  // not standardized
     std::size_t row = 0;
-    const auto is_usual = [&](double x) { return std::abs(x) <= kMostDeviations || is_rare_count(features[i], x); };
+    const auto is_usual = [&](double x) { return std::abs(x) <= kMaxDeviations || is_rare_count(features[i], x); };
     while (row < prepared.rows && is_usual(prepared.row(row)[i])) ++row;
     if (row < prepared.rows)
       warnings.push_back(fmt::format(

@@ -23,8 +23,8 @@ using registers::load;
 using registers::Register;
 using registers::store;
 
-constexpr std::size_t kMostPanelRegisters = 2 * kFewestPanelRegisters;  // 20 KiB with all terms
-constexpr std::size_t kMostListedRows = 256, kRowsAhead = 4;
+constexpr std::size_t kMaxPanelRegisters = 2 * kMinPanelRegisters;  // 20 KiB with all terms
+constexpr std::size_t kMaxListedRows = 256, kRowsAhead = 4;
 
 using Words = Register<std::int32_t>;
 
@@ -52,7 +52,7 @@ struct FactorList {
     for (std::size_t k = 0; k < terms; ++k) {
       const T factor = factors.data[row * factors.row_step + k * factors.term_step];
       values[kept] = factor;
-      offsets[kept] = static_cast<std::uint16_t>(k * kMostPanelRegisters * kLanes<T>);
+      offsets[kept] = static_cast<std::uint16_t>(k * kMaxPanelRegisters * kLanes<T>);
       kept += is_not_zero(factor) ? 1U : 0U;
     }
     count = kept;
@@ -69,7 +69,7 @@ class Panel {
       : terms_(terms.rows), stride_(terms.columns), columns_(std::min(kWidth, terms.columns - first)) {
     Words not_finite{};
     for (std::size_t k = 0; k < terms_; ++k) {
-      T* const copy = &numbers_[k * kMostPanelRegisters * kLanes<T>];
+      T* const copy = &numbers_[k * kMaxPanelRegisters * kLanes<T>];
       const T* const term = padded(terms.data + k * stride_ + first);
 #pragma GCC unroll 10
       for (std::size_t j = 0; j < kWidth; j += kLanes<T>) {
@@ -153,23 +153,22 @@ class Panel {
     target.add_with(columns_, [&](T* sums) {
       for (std::size_t k = 0; k < terms_; ++k) {
         const T factor = factors.data[row * factors.row_step + k * factors.term_step];
-        for (std::size_t j = 0; j < columns_; ++j)
-          sums[j] += factor * numbers_[k * kMostPanelRegisters * kLanes<T> + j];
+        for (std::size_t j = 0; j < columns_; ++j) sums[j] += factor * numbers_[k * kMaxPanelRegisters * kLanes<T> + j];
       }
     });
   }
 
-  alignas(registers::kLineBytes) std::array<T, kMostPanelTerms * kMostPanelRegisters * kLanes<T>> numbers_;
+  alignas(registers::kLineBytes) std::array<T, kMostPanelTerms * kMaxPanelRegisters * kLanes<T>> numbers_;
   std::array<T, kWidth> padded_{};
   std::size_t terms_, stride_, columns_;
   bool is_finite_ = true;
 };
 
 // Computes the `width` registers of sums from column `first` on.
-template <class T, std::size_t kRegisters = kMostPanelRegisters>
+template <class T, std::size_t kRegisters = kMaxPanelRegisters>
 void multiply_panel(std::size_t width, std::size_t first, const Factors<T>& factors, const FactorList<T>* lists,
                     MatrixView<const T> terms, const SumTarget<T>& target) {
-  if constexpr (kRegisters > kFewestPanelRegisters)
+  if constexpr (kRegisters > kMinPanelRegisters)
     if (width < kRegisters) return multiply_panel<T, kRegisters - 1>(width, first, factors, lists, terms, target);
   Panel<T, kRegisters>{terms, first}.multiply(factors, lists, target.from(first));
 }
@@ -179,12 +178,12 @@ void multiply_panel(std::size_t width, std::size_t first, const Factors<T>& fact
 template <class T>
 void panel_product(const Factors<T>& factors, MatrixView<const T> terms, const SumTarget<T>& target) {
   const std::size_t width = (terms.columns + kLanes<T> - 1) / kLanes<T>;
-  STAKEMINE_ASSERT(terms.rows <= kMostPanelTerms && width >= kFewestPanelRegisters);
+  STAKEMINE_ASSERT(terms.rows <= kMostPanelTerms && width >= kMinPanelRegisters);
   // The panels are equally wide, because a narrow one would have too few sums to hide the latency of additions.
-  const std::size_t panels = (width + kMostPanelRegisters - 1) / kMostPanelRegisters;
-  thread_local std::vector<FactorList<T>> lists(kMostListedRows);
-  for (std::size_t first = 0; first < factors.rows; first += kMostListedRows) {
-    const Factors<T> part{factors.data + first * factors.row_step, std::min(kMostListedRows, factors.rows - first),
+  const std::size_t panels = (width + kMaxPanelRegisters - 1) / kMaxPanelRegisters;
+  thread_local std::vector<FactorList<T>> lists(kMaxListedRows);
+  for (std::size_t first = 0; first < factors.rows; first += kMaxListedRows) {
+    const Factors<T> part{factors.data + first * factors.row_step, std::min(kMaxListedRows, factors.rows - first),
                           factors.row_step, factors.term_step};
     for (std::size_t row = 0; row < part.rows; ++row) lists[row].select(part, row, terms.rows);
     for (std::size_t panel = 0; panel < panels; ++panel) {

@@ -16,7 +16,7 @@
 
 namespace stakemine::learning {
 
-inline constexpr std::size_t kMostPanelTerms = 64, kFewestPanelRegisters = 5;
+inline constexpr std::size_t kMostPanelTerms = 64, kMinPanelRegisters = 5;
 
 /// A matrix whose number [i, k] is data[i · row_step + k · term_step], with i < rows.
 template <class T>
@@ -34,7 +34,7 @@ template <class T>
 }
 
 /// target[i, j] gets Σ_k factors[i, k] · terms[k, j], one k after another. `terms` has at most kMostPanelTerms rows, of
-/// at least kFewestPanelRegisters registers each.
+/// at least kMinPanelRegisters registers each.
 template <class T>
 void panel_product(const Factors<T>& factors, MatrixView<const T> terms, const SumTarget<T>& target);
 

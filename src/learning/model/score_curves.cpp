@@ -29,9 +29,9 @@ RocCurve roc_of(const RankedRows& rows, std::size_t positives) {
 }
 
 RiskGroups risk_groups_of(const RankedRows& rows) {
-  constexpr std::size_t kMostGroups = 10;
-  constexpr std::size_t kLeastRows = 20;
-  const std::size_t count = std::clamp<std::size_t>(rows.size() / kLeastRows, 1, kMostGroups);
+  constexpr std::size_t kMaxGroups = 10;
+  constexpr std::size_t kMinRows = 20;
+  const std::size_t count = std::clamp<std::size_t>(rows.size() / kMinRows, 1, kMaxGroups);
   RiskGroups groups;
   std::size_t row = 0;
   for (std::size_t group = 1; group <= count; ++group) {
