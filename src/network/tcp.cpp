@@ -66,10 +66,10 @@ bool starts_slowly(const TcpConnections& connections, std::size_t node, double l
 }
 
 std::uint8_t halvings_after(double idle_s, double latency_s) {
-  constexpr double kLeastTimeout_s = 0.2;  // Linux's TCP_RTO_MIN
-  constexpr double kMostHalvings = 63;     // They leave nothing of the largest window.
-  const double timeouts = idle_s / (kLeastTimeout_s + round_trip_s(latency_s));
-  return timeouts > 1 ? static_cast<std::uint8_t>(std::min(kMostHalvings, std::ceil(timeouts) - 1)) : 0;
+  constexpr double kMinTimeout_s = 0.2;  // Linux's TCP_RTO_MIN
+  constexpr double kMaxHalvings = 63;    // They leave nothing of the largest window.
+  const double timeouts = idle_s / (kMinTimeout_s + round_trip_s(latency_s));
+  return timeouts > 1 ? static_cast<std::uint8_t>(std::min(kMaxHalvings, std::ceil(timeouts) - 1)) : 0;
 }
 
 Halvings halvings_of(const TcpConnections& connections, std::size_t node, const TcpPath& to_node,

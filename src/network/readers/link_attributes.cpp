@@ -112,7 +112,7 @@ void LinkAttributes::find_name(Attribute& attribute, const std::optional<std::st
 }
 
 void LinkAttributes::find_unit(Attribute& attribute, const std::optional<std::string>& given, std::string_view usual) {
-  constexpr double kLeastLikely_bps = 1e5, kLeastPossible_bps = 9600;
+  constexpr double kMinLikely_bps = 1e5, kMinPossible_bps = 9600;
   if (given && !link_value_in_unit(1, *given, attribute.dimension))
     throw UserError(fmt::format(R"("{}_unit" is "{}"; expected a unit such as "{}")", attribute.quantity,
                                 config::shown_text(*given), usual));
@@ -132,8 +132,7 @@ void LinkAttributes::find_unit(Attribute& attribute, const std::optional<std::st
   const std::string remark = fmt::format(R"("{0}" is read as a {1} in {2}, unless "{1}_unit" says otherwise)",
                                          config::shown_text(attribute.name), attribute.quantity, usual);
   const auto [least, largest] = std::ranges::minmax(bare);
-  if (attribute.dimension == config::Dimension::bandwidth &&
-      (largest <= kLeastLikely_bps || least < kLeastPossible_bps)) {
+  if (attribute.dimension == config::Dimension::bandwidth && (largest <= kMinLikely_bps || least < kMinPossible_bps)) {
     warn_of_input(file_.path, fmt::format("{}; the narrowest link then has only {} bit/s", remark, least));
   } else {
     remarks_.push_back(remark);

@@ -120,15 +120,15 @@ void PairTable::read_pairs(config::TableReader& table, std::span<const std::stri
 PairTable::Name PairTable::add_name(std::string_view text, bool NameUse::*role) {
   auto known = names_.find(text);
   if (known == names_.end()) known = names_.emplace(text, NameUse{.name = static_cast<Name>(names_.size())}).first;
-  if (names_.size() > kMostNames)
+  if (names_.size() > kMaxNames)
     throw UserError(
-        fmt::format("{}: has more than {} names, the limit; keep the regions that you need", path_, kMostNames));
+        fmt::format("{}: has more than {} names, the limit; keep the regions that you need", path_, kMaxNames));
   known->second.*role = true;
   return known->second.name;
 }
 
 bool PairTable::add_cell(const config::TableReader& table, config::QuantityCells& cells, Ends ends) {
-  constexpr std::size_t kMostErrors = 10'000;
+  constexpr std::size_t kMaxErrors = 10'000;
   const std::size_t column = cells.column();
   const std::string_view text = table.text(column);
   if (config::is_gap(text)) return false;
@@ -136,15 +136,15 @@ bool PairTable::add_cell(const config::TableReader& table, config::QuantityCells
     has_failures_ = true;
     return false;
   }
-  if (entries_.size() == kMostValues)
+  if (entries_.size() == kMaxValues)
     throw table.error(column,
-                      fmt::format("more than {} values, the limit; keep the regions that you need", kMostValues));
+                      fmt::format("more than {} values, the limit; keep the regions that you need", kMaxValues));
   const std::optional<double> cell = cells.value();
   const bool is_zero = cell == 0.0, lacks_unit = !is_zero && cells.lacks_unit();
   const double number = cell && !lacks_unit ? *cell : std::numeric_limits<double>::quiet_NaN();
   const bool is_legal = std::isfinite(number) && values_.range.contains(number);
   entries_.push_back({ends, is_legal || is_zero ? number : std::numeric_limits<double>::quiet_NaN()});
-  if (is_legal || errors_.size() == kMostErrors) return true;
+  if (is_legal || errors_.size() == kMaxErrors) return true;
   const bool is_time = values_.dimension == config::Dimension::duration;
   const std::string remedy =
       lacks_unit ? fmt::format(R"(has no unit; add one beside "path", such as "unit": "{}")", is_time ? "ms" : "Mbit/s")
@@ -259,9 +259,9 @@ std::string PairTable::advice_for_gap(const Region& from, const Region& to) cons
 }
 
 bool PairTable::warn_of_unequal_directions(const Region& from, const Region& to) const {
-  constexpr double kMostRatio = 10, kHarmless_s = 0.05;
+  constexpr double kMaxRatio = 10, kHarmless_s = 0.05;
   const std::optional<double> there = direction(from, to).mean, back = direction(to, from).mean;
-  if (!there || !back || std::max(*there, *back) <= kMostRatio * std::min(*there, *back) + kHarmless_s) return false;
+  if (!there || !back || std::max(*there, *back) <= kMaxRatio * std::min(*there, *back) + kHarmless_s) return false;
   warn_of_input(path_,
                 fmt::format(R"(it has {} from "{}" to "{}", but {} back, and both are used; if one of them is )"
                             "a failed measurement, remove it",

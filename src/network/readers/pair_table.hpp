@@ -24,7 +24,7 @@ namespace stakemine::network {
 class PairTable {
  public:
   /// The limits of a file. A value takes 16 bytes.
-  static constexpr std::size_t kMostValues = std::size_t{1} << 24, kMostNames = std::size_t{1} << 20;
+  static constexpr std::size_t kMaxValues = std::size_t{1} << 24, kMaxNames = std::size_t{1} << 20;
 
   /// Reads the file. \param values their dimension and range. \throws UserError
   PairTable(const MatrixFile& file, const config::FieldOptions& values);

@@ -192,13 +192,13 @@ class TopologyBuilder {
 
   // A log of pings looks like a table of links, but routes would take only the best ping of each pair.
   void warn_of_repeated_measurements() const {
-    constexpr std::size_t kMostLatencies = 4;  // Real cables between two places seldom take more ways.
+    constexpr std::size_t kMaxLatencies = 4;  // Real cables between two places seldom take more ways.
     for (auto next = links_.begin(); next != links_.end();) {
       const auto first = next;
       std::set<double> latencies_s;
       for (; next != links_.end() && next->first == first->first; ++next)
         latencies_s.insert(next->second.latency().value_or(options_.latency_s));
-      if (latencies_s.size() <= kMostLatencies) continue;
+      if (latencies_s.size() <= kMaxLatencies) continue;
       warn_of_input(
           file_.path,
           fmt::format(R"(the links between "{}" and "{}" have {} different latencies, and shortest routes use only )"

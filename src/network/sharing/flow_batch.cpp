@@ -78,7 +78,7 @@ void finish_branch(const FlowBatch& batch, RouteBranch branch, std::span<const V
 }
 
 void finish_with_all_resources(const FlowBatch& batch, std::vector<FlowEnd>& ended) {
-  if (batch.flows.size() >= kLeastSharedStreams && finish_on_shared_links(batch, {}, ended)) return;
+  if (batch.flows.size() >= kMinSharedStreams && finish_on_shared_links(batch, {}, ended)) return;
   FluidTraffic traffic{batch.capacities};
   for (const Flow& flow : batch.flows) traffic.add(flow);
   traffic.run_until(kNever, ended);
@@ -130,8 +130,8 @@ bool finish_on_shared_links(const FlowBatch& batch, std::span<const VirtualTime>
 }
 
 void finish_flows(const FlowBatch& batch, std::vector<FlowEnd>& ended) {
-  constexpr std::size_t kMostResourcesPerFlow = 64;
-  const bool uses_few = batch.capacities.size() > kMostResourcesPerFlow * batch.flows.size();
+  constexpr std::size_t kMaxResourcesPerFlow = 64;
+  const bool uses_few = batch.capacities.size() > kMaxResourcesPerFlow * batch.flows.size();
   if (uses_few) {
     finish_with_used_resources(batch, ended);
   } else {

@@ -182,7 +182,7 @@ class LaneTraffic final : public Traffic {
 
 std::unique_ptr<Traffic> make_lane_traffic(std::span<const double> capacities, std::size_t lanes,
                                            const std::function<StreamPath(std::size_t)>& path_of) {
-  if (lanes >= 2 * kLeastSharedStreams)
+  if (lanes >= 2 * kMinSharedStreams)
     if (const auto routes = find_shared_routes(capacities, lanes, path_of))
       return std::make_unique<LaneTraffic>(*routes, path_of);
   return std::make_unique<FluidTraffic>(capacities);

@@ -18,7 +18,7 @@ namespace stakemine::network {
 
 /// The solvers may round an end to different nanoseconds. Fewer streams gain little from SharedLinks, so they stay with
 /// FluidSystem, and keep their digests.
-inline constexpr std::size_t kLeastSharedStreams = 128;
+inline constexpr std::size_t kMinSharedStreams = 128;
 
 /// A link that only one stream uses is no part of its route. It only bounds its rate.
 struct SharedRoutes {

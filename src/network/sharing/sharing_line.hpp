@@ -146,7 +146,7 @@ class SharingLine {
   }
 
  private:
-  static constexpr std::size_t kMostOvertaken = 64;  // by a slot that starts; with more, the queues are faster
+  static constexpr std::size_t kMaxOvertaken = 64;  // by a slot that starts; with more, the queues are faster
   static constexpr std::size_t kCachedEntries = 16'384, kLoadedAhead = 16;
 
   struct State {
@@ -240,7 +240,7 @@ class SharingLine {
     line_.emplace_back();
     for (; slot > first_ && ends_before(entry, line_[slot - 1]); --slot) line_[slot] = line_[slot - 1];
     line_[slot] = entry;
-    if (line_.size() - slot > kMostOvertaken) is_in_order_ = false;
+    if (line_.size() - slot > kMaxOvertaken) is_in_order_ = false;
   }
 
   WaterFilling& solver_;

@@ -39,7 +39,7 @@ struct BorderTraffic {
 namespace {
 
 // A star has a few kilobytes of its own, so smaller ones are built again whenever they are needed.
-constexpr std::size_t kFewestChildrenOfKeptStar = 32;
+constexpr std::size_t kMinChildrenOfKeptStar = 32;
 
 bool repeats_children(const HopTransfers& transfers) {
   return std::ranges::adjacent_find(transfers.children) != transfers.children.end();
@@ -65,7 +65,7 @@ bool share_borders(std::span<const double> capacities, std::span<BorderFlow> flo
 
 // Sets the arrivals of the flows that end before they are cancelled.
 void run_border_flows(std::span<const double> capacities, std::span<BorderFlow> flows) {
-  if (flows.empty() || (flows.size() >= kLeastSharedStreams && share_borders(capacities, flows))) return;
+  if (flows.empty() || (flows.size() >= kMinSharedStreams && share_borders(capacities, flows))) return;
   // The beginning and the cancellation of each flow, in the order of time.
   std::vector<std::pair<VirtualTime, std::size_t>> events;
   for (std::size_t flow = 0; flow < flows.size(); ++flow) {
@@ -375,7 +375,7 @@ bool TreeHops::carry(Direction direction, HopTransfers& transfers, const BlockRu
   LastBatch& last = direction == Direction::to_hub ? star->last_up : star->last_down;
   const bool ends = miners_.tcp.config != nullptr ? network.carry(batch, kNever, transfers.arrivals)
                                                   : last.carry(network, batch, transfers.arrivals);
-  if (nodes.size() < kFewestChildrenOfKeptStar) star.reset();
+  if (nodes.size() < kMinChildrenOfKeptStar) star.reset();
   return ends;
 }
 
