@@ -90,7 +90,7 @@ class EpsilonList {
 
   // Halves the exposures until they lie on a line.
   void add_lines(std::span<const Exposure> exposures) {
-    if (exposures.size() <= kFewestOfPiece) {
+    if (exposures.size() <= kMinOfPiece) {
       add_each(exposures);
       return;
     }
@@ -106,7 +106,7 @@ class EpsilonList {
   [[nodiscard]] std::vector<double> take() { return std::move(epsilons_); }
 
  private:
-  static constexpr std::size_t kFewestOfPiece = 4 * CurvePiece::kPoints;  // With fewer, a polynomial saves little.
+  static constexpr std::size_t kMinOfPiece = 4 * CurvePiece::kPoints;  // With fewer, a polynomial saves little.
 
   double computed(const Exposure& exposure) {
     interruption_point();
@@ -119,9 +119,9 @@ class EpsilonList {
       computed(exposures[index]);
       return search_.best_order();
     };
-    while (exposures.size() > kFewestOfPiece) {
+    while (exposures.size() > kMinOfPiece) {
       const std::size_t order = order_at(0);
-      std::size_t last = kFewestOfPiece, end = order_at(last) == order ? exposures.size() : last;
+      std::size_t last = kMinOfPiece, end = order_at(last) == order ? exposures.size() : last;
       while (last + 1 < end) {
         const std::size_t next = std::min(2 * last, (last + end) / 2);
         (order_at(next) == order ? last : end) = next;
@@ -134,7 +134,7 @@ class EpsilonList {
 
   // Halves the exposures until a polynomial fits. The highest one is always computed.
   void add_piece(std::span<const Exposure> exposures) {
-    if (exposures.size() <= kFewestOfPiece) {
+    if (exposures.size() <= kMinOfPiece) {
       add_each(exposures);
       return;
     }
@@ -164,9 +164,9 @@ class EpsilonList {
 }  // namespace
 
 std::vector<double> epsilons_of_many(std::span<const Exposure> exposures, double delta) {
-  constexpr std::size_t kMostComputed = 1000;
+  constexpr std::size_t kMaxComputed = 1000;
   EpsilonList list{delta};
-  if (exposures.size() <= kMostComputed) {
+  if (exposures.size() <= kMaxComputed) {
     list.add_each(exposures);
   } else {
     list.add_lines(exposures);

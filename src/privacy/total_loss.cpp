@@ -33,9 +33,9 @@ class TotalLoss::Divergences {
 
  private:
   [[nodiscard]] double of_rounds(const Exposure& exposure, std::size_t order) {
-    constexpr std::size_t kMostKnown = 100'000;
+    constexpr std::size_t kMaxKnown = 100'000;
     if (exposure.rounds == 0) return 0;
-    if (known_.size() == kMostKnown) known_.clear();
+    if (known_.size() == kMaxKnown) known_.clear();
     const auto [entry, is_new] = known_.try_emplace({exposure.rate, exposure.noise_multiplier, order});
     if (is_new) entry->second = renyi_divergence(exposure.rate, exposure.noise_multiplier, default_orders()[order]);
     return exposure.rounds * entry->second;
