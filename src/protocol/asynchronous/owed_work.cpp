@@ -103,7 +103,7 @@ bool OwedWork::needs_another(const WorkPiece& piece) const {
 }
 
 std::optional<WorkPiece> OwedWork::pass_on(WorkPiece piece) {
-  constexpr std::size_t kMostForEachMiner = 4;
+  constexpr std::size_t kMaxForEachMiner = 4;
   if (!needs_another(piece)) return piece;
   if (piece.copies.empty()) {
     waiting_.push_back(std::move(piece));
@@ -113,7 +113,7 @@ std::optional<WorkPiece> OwedWork::pass_on(WorkPiece piece) {
   // Give up the oldest waiting piece if too many are queued. The queue would grow without end if nobody could take its
   // pieces.
   const std::size_t queued = waiting_.size() + checks_.size() + undrawn_.size();
-  if (waiting_.empty() || queued <= kMostForEachMiner * parts_.population.size()) return std::nullopt;
+  if (waiting_.empty() || queued <= kMaxForEachMiner * parts_.population.size()) return std::nullopt;
   WorkPiece oldest = std::move(waiting_.front());
   waiting_.pop_front();
   return oldest;

@@ -47,7 +47,7 @@ class LaneLog {
 
   // After a round:
   /// False if no miner had work, or if even the watched miners had too many records.
-  [[nodiscard]] bool is_usable() const { return !newer_.empty() && oldest_.size() < kMostOfWatched; }
+  [[nodiscard]] bool is_usable() const { return !newer_.empty() && oldest_.size() < kMaxOfWatched; }
   [[nodiscard]] VirtualTime round_began() const { return round_began_; }
   [[nodiscard]] std::span<const MinerIndex> awaited() const { return awaited_; }
   /// Returns the miners of the most recent records, in ascending order.
@@ -59,7 +59,7 @@ class LaneLog {
   void clear();
 
  private:
-  static constexpr std::size_t kGeneration = 32'768, kMostOfWatched = 262'144;
+  static constexpr std::size_t kGeneration = 32'768, kMaxOfWatched = 262'144;
   enum class Watch : std::uint8_t { none, rest_of_round, whole_round };
   struct Revised {
     MinerIndex miner = 0;

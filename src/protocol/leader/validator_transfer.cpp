@@ -133,11 +133,11 @@ std::optional<Duration> ValidatorTransfer::time_limit() const {
   if (parts_.setup.messages == nullptr) return std::nullopt;
 
   // A transfer also counts as broken if it is slower than any real link, so that no fault can block the run.
-  constexpr double kLeastBytesPerSecond = 10;
+  constexpr double kMinBytesPerSecond = 10;
   constexpr double kLongestS = 1e8;
   double longest_s = 2 * seconds(leadership_.timeout);
   for (const Delivery& delivery : deliveries_)
-    longest_s += static_cast<double>(delivery.bytes) / kLeastBytesPerSecond + seconds(delivery.work);
+    longest_s += static_cast<double>(delivery.bytes) / kMinBytesPerSecond + seconds(delivery.work);
   const VirtualTime too_slow = later(sent_, duration_from_seconds(std::min(longest_s, kLongestS)));
 
   // Give up one timeout after the first event that breaks all transfers that are left.

@@ -14,13 +14,13 @@ namespace {
 // Counts a cancelled computation if it has waited for a thread for 1 ms or more, and for at least a fifth of the real
 // time since it was posted.
 void count_wait_for_thread(const LiveErrand& errand, bool has_begun, const RealTime& time) {
-  constexpr std::int64_t kLeastWait_ns = 1'000'000;
+  constexpr std::int64_t kMinWait_ns = 1'000'000;
   constexpr std::int64_t kShareDivisor = 5;
   const bool was_posted = errand.copies > 0;
   if (time.waits_for_threads == nullptr || !errand.compute || !was_posted) return;
   const std::int64_t spent_ns = now_ns() - errand.posted_ns;
   const std::int64_t waited_ns = has_begun ? errand.started_ns - errand.posted_ns : spent_ns;
-  const bool has_waited_long = waited_ns >= kLeastWait_ns && waited_ns >= spent_ns / kShareDivisor;
+  const bool has_waited_long = waited_ns >= kMinWait_ns && waited_ns >= spent_ns / kShareDivisor;
   if (has_waited_long) ++*time.waits_for_threads;
 }
 

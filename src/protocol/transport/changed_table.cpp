@@ -31,10 +31,10 @@ void FaultyTransport::ChangedTable::prefetch(const Key& key) const {
 }
 
 void FaultyTransport::ChangedTable::insert(const Key& key, const Changed& value) {
-  constexpr std::size_t kFewestSlots = 16;
+  constexpr std::size_t kMinSlots = 16;
   // Double the table when it is two thirds full.
   if (3 * size_ >= 2 * slots_.size()) {
-    const std::size_t capacity = std::max(kFewestSlots, 2 * slots_.size());
+    const std::size_t capacity = std::max(kMinSlots, 2 * slots_.size());
     const std::vector<Slot> old_slots = std::exchange(slots_, std::vector<Slot>(capacity));
     for (const Slot& old : old_slots)
       if (old.is_used()) slots_[find(old.key)] = old;

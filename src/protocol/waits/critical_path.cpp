@@ -325,8 +325,8 @@ void CriticalPath::end_request(const RoundState& round, const engine::Responses&
     const bool is_retry = request.asks_for_updates && parts_.exchange.is_reassigning();
     if (is_retry) tally_.count_retry(tally_.computing() - earlier_computing);
     // Free a large array of visits, so that other stages can use its memory.
-    constexpr std::size_t kMostKeptVisits = 100'000;
-    if (visits_.size() > kMostKeptVisits) visits_ = std::vector<Visit>();
+    constexpr std::size_t kMaxKeptVisits = 100'000;
+    if (visits_.size() > kMaxKeptVisits) visits_ = std::vector<Visit>();
   } else if (waits_for_votes) {
     tally_.extend({WaitKind::votes, now});
   } else {
