@@ -176,8 +176,8 @@ std::string place_of_aggregators(const ChangedField& field, Naming naming) {
 
 std::vector<std::string> names_in_change(std::span<const config::Override> set, Naming naming) {
   // A change may have a field for each of many groups. Its first fields tell what it is.
-  constexpr std::size_t kMostFields = 200;
-  const std::span first = set.first(std::min(set.size(), kMostFields));
+  constexpr std::size_t kMaxFields = 200;
+  const std::span first = set.first(std::min(set.size(), kMaxFields));
   const std::vector<ChangedField> fields(first.begin(), first.end());
   std::vector<std::string> names;
   for (const ChangedField& field : fields) {
@@ -196,11 +196,11 @@ std::string meaning_of_change(const config::Override& change, Naming naming) {
 }
 
 std::string name_of_change(std::span<const config::Override> set, Naming naming) {
-  constexpr std::size_t kMostNames = 3;
+  constexpr std::size_t kMaxNames = 3;
   std::vector<std::string> names = names_in_change(set, naming);
-  if (names.size() > kMostNames) {
-    names[kMostNames - 1] = plural(names.size() - kMostNames + 1, "more change");
-    names.resize(kMostNames);
+  if (names.size() > kMaxNames) {
+    names[kMaxNames - 1] = plural(names.size() - kMaxNames + 1, "more change");
+    names.resize(kMaxNames);
   }
   return join_clauses({names.begin(), names.end()}, " + ").text;
 }

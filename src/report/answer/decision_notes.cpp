@@ -72,14 +72,14 @@ Clause idle_miners_of(const DecisionLine& line) {
 
 // These facts qualify the promise, so they stand also where the config as written is no better.
 std::vector<Clause> facts_of_line(const ScaleReport& report, const DecisionLine& line) {
-  constexpr double kMuchPay = 0.05, kLeastShown = 1e-9;
+  constexpr double kMuchPay = 0.05, kMinShown = 1e-9;
   std::vector<Clause> notes;
   if (line.design.lost_share > 0 || line.long_run_loss) notes.push_back(loss_of_line(line));
   if (line.missed_ratings > 0)
     notes.push_back(say("{} of the ratings do not arrive in time.", format_percent(line.missed_ratings)));
-  if (line.error_rate > kLeastShown) notes.push_back(say("The error rate is {}.", format_percent(line.error_rate)));
+  if (line.error_rate > kMinShown) notes.push_back(say("The error rate is {}.", format_percent(line.error_rate)));
   // A wrong shard may be partly right, so the wrong share adds to the error rate only if it is larger.
-  if (line.wrong_share > (line.error_rate > kLeastShown ? line.error_rate + study::kLeastDifference : kLeastShown))
+  if (line.wrong_share > (line.error_rate > kMinShown ? line.error_rate + study::kLeastDifference : kMinShown))
     notes.push_back(say("{} of the delivered work is wrong or unused.", format_percent(line.wrong_share)));
   notes.push_back(idle_miners_of(line));
   if (line.pay_moved.after > std::max(kMuchPay, line.pay_moved.before + study::kLeastDifference))

@@ -46,7 +46,7 @@ class DesignFindings {
   explicit DesignFindings(const DesignStudy& designs) : study_(&designs), goal_(&designs.goal) {}
 
   Findings find() && {
-    constexpr std::size_t kMostDetailed = 200;
+    constexpr std::size_t kMaxDetailed = 200;
     const Designs shown = worth_showing();
     findings_.add(table_of(shown));
     if (has_ended_ && study_->is_met()) findings_.add(table_of_limits());
@@ -55,7 +55,7 @@ class DesignFindings {
     add_facts();
     add_notes(findings_, rows_of(study_->is_plan ? shown : ranked_).rows());
     add_warnings();
-    ranked_.resize(std::min(ranked_.size(), kMostDetailed));
+    ranked_.resize(std::min(ranked_.size(), kMaxDetailed));
     if (ranked_.size() > shown.size()) findings_.add(table_of(ranked_), FindingRank::detail);
     return std::move(findings_);
   }

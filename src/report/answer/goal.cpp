@@ -112,9 +112,9 @@ study::Variation variation_of(const study::Sweep& sweep) {
 
 // One cell that can have the figure is enough. Of a large grid, only a sample is asked.
 void check_available(const study::Sweep& sweep, const std::string& path, const std::string& place) {
-  constexpr std::uint64_t kMostAsked = 256;
+  constexpr std::uint64_t kMaxAsked = 256;
   std::string reason = why_unavailable(path, sweep.config(sweep.valid_cell()));
-  for (std::uint64_t i = 0; !reason.empty() && i < std::min(kMostAsked, sweep.cell_count()); ++i)
+  for (std::uint64_t i = 0; !reason.empty() && i < std::min(kMaxAsked, sweep.cell_count()); ++i)
     if (const std::uint64_t cell = sweep.spread_cell(i); !sweep.skips(cell))
       reason = why_unavailable(path, sweep.config(cell));
   if (reason.empty() && path.find("_to_target") != std::string::npos && !sweep.sweep_config().target)

@@ -56,15 +56,15 @@ struct SharedNote {
 
   // Such as " [10 nodes, 100 nodes; 7 of their 10 runs]". It is empty if every run has the same note.
   [[nodiscard]] std::string scope(std::size_t all_rows) const {
-    constexpr std::size_t kMostNamed = 5;
+    constexpr std::size_t kMaxNamed = 5;
     std::vector<Clause> names;
     std::size_t their_runs = 0;
     for (const RowRuns* row : rows) {
       their_runs += row->runs.size();
-      if (rows.size() < all_rows && names.size() < kMostNamed) names.emplace_back(row->name);
+      if (rows.size() < all_rows && names.size() < kMaxNamed) names.emplace_back(row->name);
     }
-    if (!names.empty() && rows.size() > kMostNamed)
-      names.emplace_back(fmt::format("and {} more", rows.size() - kMostNamed));
+    if (!names.empty() && rows.size() > kMaxNamed)
+      names.emplace_back(fmt::format("and {} more", rows.size() - kMaxNamed));
     std::vector<Clause> parts{join_clauses(names, ", ")};
     if (runs < their_runs) parts.emplace_back(fmt::format("{} of {} runs", runs, their_runs));
     if (has_other_numbers)

@@ -26,13 +26,13 @@ using study::PlanAttempt;
 // Whether the figure both rises and falls by over a tenth of its distance from the limit. A smaller change, such as
 // noise among models that have learned nothing, is no sign that other values meet the condition.
 bool turns_near_limit(const PlanReport& report) {
-  constexpr double kLeastShare = 0.1;
+  constexpr double kMinShare = 0.1;
   const double limit = report.condition.limit;
   bool rises = false, falls = false;
   for (const PlanAttempt& low : report.result.attempts) {
     for (const PlanAttempt& high : report.result.attempts) {
       if (low.number >= high.number || !low.mean || !high.mean) continue;
-      const double least = kLeastShare * std::min(std::abs(*low.mean - limit), std::abs(*high.mean - limit));
+      const double least = kMinShare * std::min(std::abs(*low.mean - limit), std::abs(*high.mean - limit));
       rises = rises || *high.mean - *low.mean > least;
       falls = falls || *low.mean - *high.mean > least;
     }

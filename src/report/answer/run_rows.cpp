@@ -20,12 +20,12 @@ FindingRank line_if(bool matters) {
 }
 
 Clause critical_path_row(const JudgedRun& run) {
-  constexpr double kLeastShare = 0.01;
+  constexpr double kMinShare = 0.01;
   std::vector<Clause> parts;
   const bool has_leaders = run.summary.quorum && run.summary.quorum->has_leaders;
   const auto waited_s = [&](const std::string& column) { return run.number("waits/" + column).value_or(0); };
   for (const Activity& activity : critical_path(waited_s)) {
-    if (activity.share < kLeastShare) continue;
+    if (activity.share < kMinShare) continue;
     const std::string formula = fmt::format("a / {}", waited_s(activity.column) / activity.share);
     parts.push_back(say("{} {}", has_leaders && activity.column == "hub_s" ? "leader's link" : activity.name,
                         derived_figure(fmt::format("{:.0f} %", 100 * activity.share), activity.share, formula,
@@ -51,13 +51,13 @@ bool is_wait_for_fault(const experiment::WaitCause& cause) {
 
 // These rows say what was observed. Only `scale` measures what removing it would gain.
 void add_wait_rows(const JudgedRun& run, const experiment::WaitReport& waits, Findings& findings) {
-  constexpr double kLeastShare = 0.05, kMuchSlower = 2;
+  constexpr double kMinShare = 0.05, kMuchSlower = 2;
   findings.add("waits", FindingRank::line, critical_path_row(run),
                run.is_asynchronous() ? "an assignment" : "critical path");
   std::vector<Clause> named;
   for (const experiment::WaitCause& cause : waits.causes) {
     const bool has_link = !cause.link.empty() && waits.hub_s < cause.time_s / 2;
-    if (cause.share >= kLeastShare && (cause.has_miner || has_link || is_wait_for_fault(cause)))
+    if (cause.share >= kMinShare && (cause.has_miner || has_link || is_wait_for_fault(cause)))
       if (std::string words = cause_words(cause, run.result); std::ranges::count(named, words, &Clause::text) == 0)
         named.emplace_back(std::move(words));
   }
@@ -83,8 +83,8 @@ void add_time_rows(const JudgedRun& run, Findings& findings) {
                  say("mismatch of work and speed {}, {} {} of the time", run.at("imbalance/mismatch"),
                      experiment::cause_of_inexact_shares(summary), run.at("imbalance/rounding")),
                  "load imbalance");
-  if (constexpr double kLeastSpeedUp = 0.01; summary.speed_up)
-    findings.add("speed-up", *summary.speed_up < kLeastSpeedUp ? detail : of_time,
+  if (constexpr double kMinSpeedUp = 0.01; summary.speed_up)
+    findings.add("speed-up", *summary.speed_up < kMinSpeedUp ? detail : of_time,
                  say("{} over the median miner", run.at("speed_up")));
   if (run.number("lost_share") > 0.0)
     findings.add("losses", line, run.labelled("outcomes/", {}, {"late", "down", "lost", "rejected", "not_needed"}));

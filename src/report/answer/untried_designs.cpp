@@ -14,7 +14,7 @@ namespace {
 
 // Names the first few, the largest size first.
 std::string untried_words(std::vector<study::Untried> all, Naming naming) {
-  constexpr std::size_t kMostNamed = 3;
+  constexpr std::size_t kMaxNamed = 3;
   std::vector<std::string> names;
   std::ranges::reverse(all);
   for (const study::Untried& untried : all) {
@@ -22,9 +22,9 @@ std::string untried_words(std::vector<study::Untried> all, Naming naming) {
         (untried.set.empty() ? "" : name_of_change(untried.set, naming) + " at ") + plural(untried.nodes, "node");
     if (std::ranges::count(names, name) == 0) names.push_back(name);
   }
-  if (names.size() > kMostNamed) {
-    names[kMostNamed] = plural(names.size() - kMostNamed, "other design");
-    names.resize(kMostNamed + 1);
+  if (names.size() > kMaxNamed) {
+    names[kMaxNamed] = plural(names.size() - kMaxNamed, "other design");
+    names.resize(kMaxNamed + 1);
   }
   return listed_words(names);
 }

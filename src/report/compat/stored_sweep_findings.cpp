@@ -85,7 +85,7 @@ class SweepTopics {
       keep_forgery(report_.result.records[row].key_figures, findings_);
     findings_.keep("price", answer, ranking.shut_out);
     // A sweep without a list of metrics has all numbers of the summary, and the user has chosen none of them.
-    if (constexpr std::size_t kMostChosenMetrics = 10; metrics_.size() <= kMostChosenMetrics)
+    if (constexpr std::size_t kMaxChosenMetrics = 10; metrics_.size() <= kMaxChosenMetrics)
       for (std::size_t metric = 1; metric < metrics_.size(); ++metric) keep_price(ranking, metric);
   }
 

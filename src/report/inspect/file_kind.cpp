@@ -199,12 +199,12 @@ KindFit fit_of_tasks(const config::TableReader& table) {
 // header has names too, and either shares some with that column, or its corner or the file's name says what was
 // measured.
 bool looks_like_part_of_matrix(const config::TableReader& table) {
-  constexpr std::size_t kFewestColumns = 4;
+  constexpr std::size_t kMinColumns = 4;
   const std::vector<std::string>& header = table.header();
   const auto has_numbers = [&](std::size_t column) {
     return !config::QuantityCells{table, column, config::Dimension::duration}.sample().empty();
   };
-  if (header.size() < kFewestColumns || has_numbers(0) || holds_times(table, 0)) return false;
+  if (header.size() < kMinColumns || has_numbers(0) || holds_times(table, 0)) return false;
   const std::span<const std::string> destinations = std::span{header}.subspan(1);
   using enum config::ColumnRole;
   for (const config::ColumnRole role : {measurement, latency, link_bandwidth, upload, download})

@@ -13,7 +13,7 @@ namespace {
 using config::ColumnRole;
 
 // In wider tables, only the names of the columns tell what they hold.
-constexpr std::size_t kMostGuessedColumns = 100;
+constexpr std::size_t kMaxGuessedColumns = 100;
 
 }  // namespace
 
@@ -32,7 +32,7 @@ NodeColumns::NodeColumns(const config::TableReader& table, const std::string& st
   }
   find_counts();
   const bool has_no_values = !stake && quantities.empty() && !counts && !names_of_sinfo(table);
-  if (has_no_values && !has_processors && table.header().size() <= kMostGuessedColumns) guess_stake();
+  if (has_no_values && !has_processors && table.header().size() <= kMaxGuessedColumns) guess_stake();
 }
 
 bool NodeColumns::is_likely() const {
@@ -145,7 +145,7 @@ void NodeColumns::find_average_pings() {
 
 // Cells such as "100 mbps" tell their quantity. A time with a name may be anything, such as an uptime.
 void NodeColumns::find_by_units() {
-  if (table_.header().size() > kMostGuessedColumns) return;
+  if (table_.header().size() > kMaxGuessedColumns) return;
   for (const ColumnRole role : {ColumnRole::bandwidth, ColumnRole::speed, ColumnRole::latency}) {
     if (quantities.contains(role) || (role == ColumnRole::bandwidth && has_bandwidth()) ||
         (role == ColumnRole::latency && !lacks_header()))

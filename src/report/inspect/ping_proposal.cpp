@@ -315,7 +315,7 @@ Inspection propose_pinged_hosts(const config::TableReader& table, const InspectO
 // Chooses the coordinator's region, and the regions with which it has a value.
 struct ChosenRegions {
   ChosenRegions(const network::PairTable& values, const std::string& path) {
-    constexpr std::size_t kMostRegions = 4096;
+    constexpr std::size_t kMaxRegions = 4096;
     std::vector<std::string> all = values.region_names();
     std::erase_if(all, [](const std::string& name) {
       const std::string key = config::name_key(name);
@@ -328,9 +328,9 @@ struct ChosenRegions {
     hub = all[hub_index];
     const std::vector<bool> partners = values.partners_of(all, hub_index);
     for (std::size_t i = 0; i < all.size(); ++i) (partners[i] || i == hub_index ? kept : omitted).push_back(all[i]);
-    if (kept.size() > kMostRegions)
+    if (kept.size() > kMaxRegions)
       throw UserError(
-          fmt::format("{}: has more than {} places, the limit; keep those that you need", path, kMostRegions));
+          fmt::format("{}: has more than {} places, the limit; keep those that you need", path, kMaxRegions));
   }
 
   std::string hub;
@@ -355,7 +355,7 @@ KindFit fit_of_measured_pairs(const config::TableReader& table) {
 
 // Cables join few of all pairs, and have a capacity. Pings join many, and have a round trip.
 bool looks_like_pings(const InspectOptions& options) {
-  constexpr std::size_t kMostPairs = 1'000'000;
+  constexpr std::size_t kMaxPairs = 1'000'000;
   config::TableReader table{options.file, {.text = {.format = config::format_of_pairs(options.file, options.format)}}};
   const PairColumns columns{table, ends_of_pairs(table)};
   if (!columns.times && !columns.rates) return false;
@@ -363,7 +363,7 @@ bool looks_like_pings(const InspectOptions& options) {
   std::map<std::string, std::size_t, std::less<>> ids;
   std::set<std::pair<std::size_t, std::size_t>> pairs;
   std::set<std::size_t> sources;
-  for (config::LinkRows rows{table, columns.ends}; pairs.size() < kMostPairs && rows.next();) {
+  for (config::LinkRows rows{table, columns.ends}; pairs.size() < kMaxPairs && rows.next();) {
     const std::size_t from = ids.emplace(table.text(columns.ends.from), ids.size()).first->second;
     const std::size_t to = ids.emplace(table.text(columns.ends.to), ids.size()).first->second;
     if (from != to) pairs.emplace(std::min(from, to), std::max(from, to));

@@ -129,7 +129,7 @@ void ask_for_column(const config::TableReader& table, const InspectOptions& opti
 // Times since 1970 tell their unit by their size. Other traces hardly last longer than a month.
 std::string_view guessed_unit_of_times(double first, double last) {
   constexpr double kMonth_s = 3e6;
-  const bool are_dates = first >= kLeastDate_s;
+  const bool are_dates = first >= kMinDate_s;
   double size = are_dates ? first / 1e11 : last / kMonth_s;
   for (const std::string_view unit : {"s", "ms", "us"}) {
     if (size < 1) return unit;

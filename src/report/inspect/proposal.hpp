@@ -109,7 +109,7 @@ enum class Distances : std::uint8_t { unknown, within_cluster };
 [[nodiscard]] std::optional<std::string> unit_of_other_cells(const config::TableReader& head,
                                                              const config::TableFormat& format, std::size_t column,
                                                              config::Dimension dimension);
-inline constexpr double kLeastDate_s = 3.15e8;  ///< ten years
+inline constexpr double kMinDate_s = 3.15e8;  ///< ten years
 /// Returns the likely unit of points in time.
 [[nodiscard]] std::string_view guessed_unit_of_times(double first, double last);
 /// Returns the only column whose cells have units of this dimension, such as "100 mbps".

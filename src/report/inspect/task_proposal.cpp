@@ -67,7 +67,7 @@ class TaskColumns {
 
   [[nodiscard]] bool has_durations(std::size_t column) const {
     const std::vector<double> sample = cells(column).sample();
-    return !sample.empty() && std::ranges::min(sample) < kLeastDate_s;
+    return !sample.empty() && std::ranges::min(sample) < kMinDate_s;
   }
 
   [[nodiscard]] std::optional<double> first_instant(std::size_t column) const {
@@ -97,19 +97,19 @@ class TaskColumns {
 
   // Returns whether the dates of start and end show that the bare numbers of a column are no seconds.
   [[nodiscard]] bool dates_contradict(std::size_t column) const {
-    constexpr double kMostRatio = 30;
+    constexpr double kMaxRatio = 30;
     if (!ended_ || !began_ || !cells(column).sample_lacks_unit()) return false;
     std::vector<double> ratios;
     for (const auto& row : table_.sample()) {
       const auto from = config::sampled_time(row[*began_]), to = config::sampled_time(row[*ended_]);
       const std::optional<double> stated = table_.parse(column, row[column]);
-      if (!stated || !from || !to || *from < kLeastDate_s || *to <= *from) continue;
+      if (!stated || !from || !to || *from < kMinDate_s || *to <= *from) continue;
       ratios.push_back(*stated /
                        config::in_base_unit(*to - *from, guessed_unit_of_times(*from, *to), config::Dimension::duration)
                            .value_or(1));
     }
     const double ratio = config::median_of(ratios);
-    return !ratios.empty() && (ratio > kMostRatio || kMostRatio * ratio < 1);
+    return !ratios.empty() && (ratio > kMaxRatio || kMaxRatio * ratio < 1);
   }
 
   // Beside other times, "time" and nested keys such as "limits.walltime" may mean anything.
@@ -126,7 +126,7 @@ class TaskColumns {
     for (const auto& [column, is_usual] : candidates_)
       if (is_usual && !is_vague(column)) return dates_contradict(column) ? ended_ : column;
     // Small numbers in "start" and "end" may be a range of rows, or the days of a spreadsheet.
-    if (ended_ && (!cells(*ended_).sample_lacks_unit() || first_instant(*ended_) >= kLeastDate_s)) return ended_;
+    if (ended_ && (!cells(*ended_).sample_lacks_unit() || first_instant(*ended_) >= kMinDate_s)) return ended_;
     if (const auto clocks = config::times_of_headless_sacct(table_); clocks.size() == 1) return clocks.front();
     const std::size_t columns = table_.header().size();
     for (std::size_t column = 0; column < columns && columns <= 2 && log_ == nullptr && !has_bad_durations(); ++column)

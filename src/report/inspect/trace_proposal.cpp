@@ -21,27 +21,27 @@ namespace {
 // Returns the first and the last time of a trace whose times are shifted, without a single time that is far from all
 // others.
 std::pair<double, double> usual_period(const network::Trace& trace) {
-  constexpr std::size_t kFewestTimes = 5;
+  constexpr std::size_t kMinTimes = 5;
   constexpr double kFar = 10;
   std::vector<double> times;
   for (const network::TracedOutage& traced : trace.outages)
     for (const VirtualTime time : {traced.outage.from, traced.outage.until})
       if (time != kNever) times.push_back(trace.first_s + seconds(time));
-  if (times.size() < kFewestTimes) return {trace.first_s, trace.last_s};
+  if (times.size() < kMinTimes) return {trace.first_s, trace.last_s};
   std::ranges::sort(times);
   const double second = times[1], second_last = times[times.size() - 2];
-  return {second >= kLeastDate_s ? second : trace.first_s,
+  return {second >= kMinDate_s ? second : trace.first_s,
           trace.last_s > kFar * second_last ? second_last : trace.last_s};
 }
 
 // Machines do not come back within a second, so a short trace of many such outages counts in days.
 bool seems_to_count_days(const network::Trace& trace, double last) {
   constexpr std::size_t kManyOutages = 20;
-  constexpr double kMostDays = 2000;
+  constexpr double kMaxDays = 2000;
   std::vector<double> lengths;
   for (const network::TracedOutage& traced : trace.outages)
     if (traced.outage.until != kNever) lengths.push_back(seconds(traced.outage.until - traced.outage.from));
-  return lengths.size() >= kManyOutages && last < kMostDays && config::median_of(lengths) < 1;
+  return lengths.size() >= kManyOutages && last < kMaxDays && config::median_of(lengths) < 1;
 }
 
 struct TraceLabels {
@@ -97,7 +97,7 @@ Inspection propose_trace(const InspectOptions& options) {
     const std::string_view unit = seems_to_count_days(trace, last) ? "d" : guessed_unit_of_times(first, last);
     file.unit = unit;
     // Times since 1970 need no warning, because only one unit puts them into these decades.
-    if (first < kLeastDate_s)
+    if (first < kMinDate_s)
       warn_of_guessed_unit(options.file,
                            fmt::format(R"(column "{}")", config::shown_text(table.header()[columns.time])),
                            "the length of the trace", trace.last_s - trace.first_s, {unit, unit == "s" ? "ms" : "s"},
@@ -115,7 +115,7 @@ Inspection propose_trace(const InspectOptions& options) {
     section.set("renumber", true);
     guesses += "The miners are numbered in the order of their first rows.\n";
   }
-  const bool shifts = trace.first_s >= kLeastDate_s || trace.first_s < 0 || (trace.begins_empty && trace.first_s > 0);
+  const bool shifts = trace.first_s >= kMinDate_s || trace.first_s < 0 || (trace.begins_empty && trace.first_s > 0);
   if (shifts) {
     section.set("shift_times", true);
     guesses += "The run starts at the earliest time of the file.\n";

@@ -67,18 +67,18 @@ void validate_sweep(const ConfigInput& input, const std::function<void(const std
 }
 
 void validate_network(const ConfigInput& input, const std::function<void(const std::string&)>& notify) {
-  constexpr std::size_t kMostBuiltGroups = 250'000;  // Building a network takes about 500 bytes for each group.
+  constexpr std::size_t kMaxBuiltGroups = 250'000;  // Building a network takes about 500 bytes for each group.
   const experiment::ExperimentConfig config = input.read_network();
   game::check_changes(config);
-  if (config.miners.size() <= kMostBuiltGroups) experiment::check_data(config);
+  if (config.miners.size() <= kMaxBuiltGroups) experiment::check_data(config);
   if (notify)
     for (const std::string& warning : experiment::config_warnings(config)) notify("warning: " + warning);
-  if (config.miners.size() <= kMostBuiltGroups) return;
+  if (config.miners.size() <= kMaxBuiltGroups) return;
   experiment::refuse_if_too_large(config, *config.task.make());
   if (notify)
     notify(
         fmt::format("has more than {} groups, so its network was not built; only `run` finds mistakes that show then",
-                    kMostBuiltGroups));
+                    kMaxBuiltGroups));
 }
 
 // The values of a config, including defaults.

@@ -129,13 +129,13 @@ class DifferenceSearch {
 
  private:
   void write_columns(const char* title, TextRows rows, std::size_t leading_words = 1) {
-    constexpr std::size_t kMostRows = 100;
+    constexpr std::size_t kMaxRows = 100;
     if (rows.empty()) return;
     out_ << title << '\n';
     const std::size_t all = rows.size();
-    rows.resize(std::min(all, kMostRows));
+    rows.resize(std::min(all, kMaxRows));
     out_ << aligned_table({.rows = rows, .leading_words = leading_words});
-    if (all > kMostRows) out_ << fmt::format("  … and {} more\n", all - kMostRows);
+    if (all > kMaxRows) out_ << fmt::format("  … and {} more\n", all - kMaxRows);
   }
 
   [[nodiscard]] bool has_two_releases() const { return manifests_[0].version != manifests_[1].version; }

@@ -122,10 +122,10 @@ config::Condition read_requirement(const std::string& text, const std::string& p
 }
 
 void read_further_requirements(study::PlanConfig& plan, const std::string& place) {
-  constexpr std::size_t kMostConditions = 32;
+  constexpr std::size_t kMaxConditions = 32;
   if (!plan.also_require) return;
-  if (plan.also_require->size() >= kMostConditions)
-    throw UserError(fmt::format("{}: has too many conditions; expected at most {}", place, kMostConditions));
+  if (plan.also_require->size() >= kMaxConditions)
+    throw UserError(fmt::format("{}: has too many conditions; expected at most {}", place, kMaxConditions));
   for (const std::string& text : *plan.also_require) plan.further_conditions.push_back(read_requirement(text, place));
 }
 

@@ -33,11 +33,11 @@ void write_limit_rows(std::ostream& out, const std::vector<study::LimitGain>& ro
 
 // The pointers of the first few fields.
 std::string fields_text(const study::Remedy& remedy) {
-  constexpr std::size_t kMostFields = 12;
+  constexpr std::size_t kMaxFields = 12;
   std::string text;
-  for (std::size_t index = 0; index < std::min(remedy.set.size(), kMostFields); ++index)
+  for (std::size_t index = 0; index < std::min(remedy.set.size(), kMaxFields); ++index)
     text += (index == 0 ? "" : " ") + config::pointer_of(remedy.set[index].path);
-  return remedy.set.size() > kMostFields ? text + " and more" : text;
+  return remedy.set.size() > kMaxFields ? text + " and more" : text;
 }
 
 Advice advice_for(std::uint64_t nodes, const study::Remedy& remedy) {

@@ -83,7 +83,7 @@ class ShownAssignments final : public protocol::HistoryObserver {
       : options_(options), last_miner_(options.round ? last_miner : std::nullopt) {}
 
   void assignments_ended(Round round, std::span<const protocol::AssignmentRecord> records) override {
-    constexpr std::size_t kMostOthers = 9;
+    constexpr std::size_t kMaxOthers = 9;
     if (options_.round.value_or(round) != round) return;
     for (const protocol::AssignmentRecord& record : records) {
       if (options_.miner.value_or(record.miner) != record.miner) continue;
@@ -91,7 +91,7 @@ class ShownAssignments final : public protocol::HistoryObserver {
       std::optional<Row> row = Row{round, record};
       if (record.miner == last_miner_ && (!last_ || record.ended > last_->record.ended)) std::swap(row, last_);
       if (row) rows_.insert(std::ranges::upper_bound(rows_, row->rank(), std::greater{}, &Row::rank), *row);
-      if (rows_.size() > kMostOthers + (last_ ? 0 : 1)) rows_.pop_back();
+      if (rows_.size() > kMaxOthers + (last_ ? 0 : 1)) rows_.pop_back();
     }
   }
 

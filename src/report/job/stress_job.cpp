@@ -234,7 +234,7 @@ void write_stress_files(const RunDirectory& directory, const StressJobResult& re
         [&](std::ostream& out) { render_stress_page(out, result.report, result.config, result.manifest); });
 }
 
-// Records the speed over time, in at most kMostParts parts of equal length.
+// Records the speed over time, in at most kMaxParts parts of equal length.
 class SpeedCourse {
  public:
   // Called in regular intervals. The time begins again with each phase of a test; the last one is the measured run.
@@ -243,7 +243,7 @@ class SpeedCourse {
     elapsed_s_ = now.elapsed_s;
     if (++calls_ % calls_a_part_ != 0) return;
     marks_.push_back(now);
-    if (marks_.size() < kMostParts) return;
+    if (marks_.size() < kMaxParts) return;
     for (std::size_t i = 0; i < marks_.size() / 2; ++i) marks_[i] = marks_[2 * i + 1];
     marks_.resize(marks_.size() / 2);
     calls_a_part_ *= 2;
@@ -262,7 +262,7 @@ class SpeedCourse {
   }
 
  private:
-  static constexpr std::size_t kMostParts = 200;
+  static constexpr std::size_t kMaxParts = 200;
   std::vector<stress::StressProgress> marks_;
   std::uint64_t calls_ = 0, calls_a_part_ = 1;
   double elapsed_s_ = 0;

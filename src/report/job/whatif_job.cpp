@@ -16,13 +16,13 @@ namespace stakemine::report {
 namespace {
 
 WhatIfQuestion checked_question(WhatIfQuestion question) {
-  constexpr std::uint64_t kMostSeeds = 1000;
+  constexpr std::uint64_t kMaxSeeds = 1000;
   const bool is_accuracy = question.target_accuracy > 0 && question.target_accuracy <= 1;
   if (!is_accuracy)
     throw UserError(fmt::format("--target: {} is not legal; expected a test accuracy above 0 and up to 1",
                                 question.target_accuracy));
-  if (question.seeds < 1 || question.seeds > kMostSeeds)
-    throw UserError(fmt::format("--seeds: {} is not legal; expected 1 to {}", question.seeds, kMostSeeds));
+  if (question.seeds < 1 || question.seeds > kMaxSeeds)
+    throw UserError(fmt::format("--seeds: {} is not legal; expected 1 to {}", question.seeds, kMaxSeeds));
   return question;
 }
 

@@ -51,7 +51,7 @@ void write_design_of_page(PageMembers& members, const DesignStudy& designs, cons
 }  // namespace
 
 void write_trade_off(config::JsonWriter& json, const DesignStudy& designs) {
-  constexpr std::size_t kMostDesigns = 5000;
+  constexpr std::size_t kMaxDesigns = 5000;
   PageMembers members{json};
   members.object("trade_off", [&] {
     members.text("objective", designs.goal.objective.path);
@@ -68,7 +68,7 @@ void write_trade_off(config::JsonWriter& json, const DesignStudy& designs) {
     members.column("axes", designs.sweep->axes(), [](const config::Axis& axis) { return axis.name; });
     std::vector<const study::Design*> ranked = designs.ranked();
     members.count("total", ranked.size());
-    ranked.resize(std::min(ranked.size(), kMostDesigns));
+    ranked.resize(std::min(ranked.size(), kMaxDesigns));
     members.objects("designs", ranked,
                     [&](const study::Design* design) { write_design_of_page(members, designs, *design); });
   });

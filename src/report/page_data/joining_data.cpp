@@ -26,7 +26,7 @@ std::string holder_noun(const experiment::JoiningReport& report) {
 }  // namespace
 
 void write_joining_data(config::JsonWriter& json, const experiment::RunResult& result) {
-  constexpr std::size_t kMostPoints = 1000;
+  constexpr std::size_t kMaxPoints = 1000;
   if (!result.summary.joining) return;
   const std::vector<experiment::MinerJoining>& miners = result.miners.joining;
   std::vector<std::size_t> known;
@@ -38,7 +38,7 @@ void write_joining_data(config::JsonWriter& json, const experiment::RunResult& r
   members.object("joining", [&] {
     members.text("noun", holder_noun(*result.summary.joining));
     members.count("total", known.size());
-    const std::size_t shown = std::min(known.size(), kMostPoints);
+    const std::size_t shown = std::min(known.size(), kMaxPoints);
     members.objects("points", indices_below(shown), [&](std::size_t i) {
       const std::size_t miner = known[i * known.size() / shown];
       const experiment::JoiningFigures& figures = miners[miner].figures;

@@ -27,17 +27,17 @@ std::vector<std::pair<double, double>> points_in(const experiment::RunResult& re
 }  // namespace
 
 bool keeps_curves(const study::Sweep& sweep) {
-  constexpr std::uint64_t kMostCells = 144, kMostRuns = 10'000;
-  return sweep.cell_count() <= kMostCells && sweep.trial_count() <= kMostRuns;
+  constexpr std::uint64_t kMaxCells = 144, kMaxRuns = 10'000;
+  return sweep.cell_count() <= kMaxCells && sweep.trial_count() <= kMaxRuns;
 }
 
 void append_curve(const experiment::RunResult& result, std::vector<std::optional<double>>& values) {
-  constexpr std::size_t kMostSteps = 32;
+  constexpr std::size_t kMaxSteps = 32;
   for (std::size_t column = 0; column < kCurveColumns.size(); ++column) {
     const auto points = points_in(result, kCurveColumns.at(column));
     if (points.size() < 2) continue;
     std::size_t step = 1, count = 0;  // With powers of two, runs of different lengths have rounds in common.
-    while (step * kMostSteps < points.size()) step *= 2;
+    while (step * kMaxSteps < points.size()) step *= 2;
     for (std::size_t i = 0; i < points.size(); ++i) {
       if (i % step != 0 && i + 1 != points.size()) continue;
       values.insert(values.end(), {points[i].first, points[i].second});

@@ -93,7 +93,7 @@ bool is_absent_everywhere(std::vector<StoredCurves>& studies, const std::string&
 }
 
 ResultTable table_of_settings(const std::vector<std::string>& names, const std::vector<std::string>& folders) {
-  constexpr std::size_t kMostSettings = 6;
+  constexpr std::size_t kMaxSettings = 6;
   ResultTable table{.topic = "settings"};
   std::vector<config::Value> configs;
   for (const std::filesystem::path folder : folders) {
@@ -104,9 +104,9 @@ ResultTable table_of_settings(const std::vector<std::string>& names, const std::
   std::ranges::transform(configs, all.begin(), [](const config::Value& value) { return &value; });
   std::vector<ConfigDifference> settings = network_differences(all);
   std::erase_if(settings, [](const ConfigDifference& difference) { return !difference.changes_results; });
-  if (settings.size() > kMostSettings) {
-    table.caption = fmt::format("{} of {} settings that differ; `diff` lists all", kMostSettings, settings.size());
-    settings.resize(kMostSettings);
+  if (settings.size() > kMaxSettings) {
+    table.caption = fmt::format("{} of {} settings that differ; `diff` lists all", kMaxSettings, settings.size());
+    settings.resize(kMaxSettings);
   }
   table.add_words("setting", settings, [](const ConfigDifference& difference) { return difference.pointer; });
   for (std::size_t index = 0; index < names.size(); ++index)

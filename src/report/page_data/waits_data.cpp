@@ -12,10 +12,10 @@
 namespace stakemine::report {
 
 void write_waits_data(config::JsonWriter& json, const experiment::RunResult& result) {
-  constexpr std::size_t kMostBars = 100;
+  constexpr std::size_t kMaxBars = 100;
   if (!result.summary.waits) return;
   std::map<Round, protocol::RoundWaits> shown;
-  for (const std::size_t step : even_steps(result.rounds.size(), kMostBars))
+  for (const std::size_t step : even_steps(result.rounds.size(), kMaxBars))
     shown[result.rounds[step].round] = result.rounds[step].waits;
   const experiment::SlowestRound& slowest = result.summary.waits->slowest;
   protocol::RoundWaits& of_slowest = shown[slowest.round];

@@ -78,11 +78,11 @@ void TracedMiners::draw(Round round, const Item& item) {
 
 // A miner with its own clock may begin before the round does. So its wait at the end of a round is drawn with the next.
 bool TracedMiners::draw(Round round, const network::Outage& period, std::uint64_t most_events) {
-  constexpr std::uint64_t kMostEventsOfItem = 6;
+  constexpr std::uint64_t kMaxEventsOfItem = 6;
   const std::uint64_t for_gaps = has_whole_requests_ ? 3 * lanes_.size() : 0;
   std::vector<Item> items = std::exchange(items_, {});
   std::ranges::stable_sort(items, {}, [](const Item& item) { return item.record.sent; });
-  const auto is_full = [&] { return events_.count() + for_gaps + kMostEventsOfItem > most_events; };
+  const auto is_full = [&] { return events_.count() + for_gaps + kMaxEventsOfItem > most_events; };
   if (is_full()) return false;
   if (has_whole_requests_) {
     std::vector<VirtualTime> first_sent(lanes_.size(), period.until);

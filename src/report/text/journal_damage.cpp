@@ -13,7 +13,7 @@ namespace stakemine::report {
 std::string describe_damage(const std::filesystem::path& journal, const study::DamagedLines& damaged,
                             const study::Study& study, const std::vector<study::TrialRecord>& records,
                             std::string_view remedy) {
-  constexpr std::size_t kMostNamedFiles = 5;
+  constexpr std::size_t kMaxNamedFiles = 5;
   std::vector<bool> has_result(study.trial_count());
   for (const study::TrialRecord& record : records) {
     if (study::is_search_trial(record.trial)) continue;
@@ -35,7 +35,7 @@ std::string describe_damage(const std::filesystem::path& journal, const study::D
   if (missing == 0) return line + "; no result is lost";
   line += fmt::format("; there is no result of {}, {}: ", plural(missing, "run"), remedy);
   std::size_t named = 0;
-  for (std::uint64_t index = 0; index < has_result.size() && named < kMostNamedFiles; ++index) {
+  for (std::uint64_t index = 0; index < has_result.size() && named < kMaxNamedFiles; ++index) {
     if (has_result[index]) continue;
     const study::Trial trial = study.trial(index);
     line += fmt::format("{}cell {} seed {}", named++ == 0 ? "" : ", ", trial.cell, trial.seed);

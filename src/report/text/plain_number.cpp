@@ -15,10 +15,10 @@ double first_digit_of(double number) {
 }
 
 std::string plain_number(double number, double digit) {
-  constexpr double kLeast = 1e-12, kMost = 1e15;
+  constexpr double kMin = 1e-12, kMax = 1e15;
   const double rounded = digit > 0 ? std::round(number / digit) * digit : number, size = std::abs(rounded);
   if (size == 0) return "0";
-  if (!std::isfinite(size) || size < kLeast || size >= kMost) return format_significant(rounded);
+  if (!std::isfinite(size) || size < kMin || size >= kMax) return format_significant(rounded);
   const int decimals = std::max(0, -static_cast<int>(std::lround(std::log10(digit))));
   std::string text = fmt::format("{:.{}f}", size, decimals);
   for (std::size_t position = std::min(text.find('.'), text.size()); position > 3; position -= 3)

@@ -54,8 +54,8 @@ std::string brief_table_text(const ResultPart& table, std::size_t width) {
 
 // An assignment is never broken, so that it can be copied. The words of a long one stand below it.
 std::string settings_text(const ResultPart& table, std::size_t width) {
-  constexpr std::size_t kMostRows = 24;
-  const std::span rows = std::span{table.rows}.first(std::min(kMostRows, table.rows.size()));
+  constexpr std::size_t kMaxRows = 24;
+  const std::span rows = std::span{table.rows}.first(std::min(kMaxRows, table.rows.size()));
   const auto assignment_of = [](const std::vector<std::string>& row) { return printable(row[0] + "=" + row[1]); };
   std::size_t column = 0;
   for (const std::vector<std::string>& row : rows)
