@@ -155,11 +155,11 @@ void NetworkTrials::check_books(const experiment::ExperimentConfig& config, cons
 }
 
 std::function<bool()> NetworkTrials::end_of_recorded_run(const CheckedHistory& history, double longest_s) {
-  constexpr std::size_t kMostEntries = 12'000'000;  // 300 MB
+  constexpr std::size_t kMaxEntries = 12'000'000;  // 300 MB
   return [this, &history, budget = RoundBudget{longest_s}]() mutable {
     const bool is_late = budget.is_spent() || budget.steps() == last_step_;
     has_timed_out_ = has_timed_out_ || is_late;
-    return is_cut_short_ = is_late || history.is_nearly_full(config_) || recording_.entries.size() > kMostEntries;
+    return is_cut_short_ = is_late || history.is_nearly_full(config_) || recording_.entries.size() > kMaxEntries;
   };
 }
 

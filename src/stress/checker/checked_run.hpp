@@ -148,7 +148,7 @@ class LawCheck {
 
  private:
   [[nodiscard]] bool has_room(std::optional<std::uint64_t> round) const {
-    return report_.violations.size() < CheckReport::kMostViolations && round >= report_.first_round;
+    return report_.violations.size() < CheckReport::kMaxViolations && round >= report_.first_round;
   }
 
   CheckReport& report_;

@@ -13,7 +13,7 @@
 namespace stakemine::stress::checker {
 namespace {
 
-constexpr std::size_t kMostOutages = 5'000'000;
+constexpr std::size_t kMaxOutages = 5'000'000;
 
 double outages_per_second(const std::vector<network::ChurnConfig>& churn) {
   double rate = 0;
@@ -44,7 +44,7 @@ Periods periods_of(network::Availability& schedule, std::uint32_t miner, double 
 Periods outages_until(double end_s, const network::OutageProcess& process, const network::OutageKey& key) {
   std::vector<Periods::Period> periods;
   network::Outage outage = process.next(key, 0, {});
-  for (; seconds(outage.from) <= end_s && periods.size() < kMostOutages;
+  for (; seconds(outage.from) <= end_s && periods.size() < kMaxOutages;
        outage = process.next(key, periods.size(), outage.until)) {
     periods.push_back({seconds(outage.from), outage.until == kNever ? kNoTime : seconds(outage.until)});
     if (outage.until == kNever) break;
@@ -126,7 +126,7 @@ std::vector<MinerOutages> list_outages(const experiment::ExperimentConfig& confi
   using network::WhenDown;
   const auto& churn = config.faults.churn;
   const std::uint64_t count = config.miner_count() + config.validator_count();
-  if (outages_per_second(churn) * end_s * static_cast<double>(count) > static_cast<double>(kMostOutages)) return {};
+  if (outages_per_second(churn) * end_s * static_cast<double>(count) > static_cast<double>(kMaxOutages)) return {};
   const experiment::NodeColumns columns{config};
   const std::vector<std::string> names(columns.names.begin(), columns.names.end());
   const network::FaultyNodes nodes{

@@ -99,8 +99,8 @@ struct Violation {
 };
 
 struct CheckReport {
-  static constexpr std::size_t kMostViolations = 1000;
-  std::vector<Violation> violations;           ///< the first kMostViolations
+  static constexpr std::size_t kMaxViolations = 1000;
+  std::vector<Violation> violations;           ///< the first kMaxViolations
   std::map<Law, std::uint64_t> exercised;      ///< how often a rule of each law applied
   std::optional<std::uint64_t> first_round{};  ///< as in the tables
 };

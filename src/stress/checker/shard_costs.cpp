@@ -72,9 +72,9 @@ double ShardCosts::flop_of_busiest_core(std::span<const HistoryRow> ranges, doub
 }
 
 double ShardCosts::mean_shards(const HistoryRow& range) const {
-  constexpr double kLeast = 1e-12;  // A shard without work is counted work too.
+  constexpr double kMin = 1e-12;  // A shard without work is counted work too.
   if (has_equal_work()) return static_cast<double>(range.shards);
-  return std::max(kLeast, sum_of_range(range, lengths_->work_flop) / mean_flop());
+  return std::max(kMin, sum_of_range(range, lengths_->work_flop) / mean_flop());
 }
 
 bool ShardCosts::has_whole_sizes() const {

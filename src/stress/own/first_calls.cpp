@@ -61,7 +61,7 @@ FirstRound::FirstRound(experiment::ExperimentConfig config) {
 // A thread goes on calling until each has finished its first call. So it reads a cache that another one replaces.
 OverlappedResults overlap_first_calls(const DividedRound& round, unsigned attempt, CheckNotes& notes) {
   constexpr std::int64_t kShortestTurn_ns = 3000, kLongerTurn_ns = 1500;
-  constexpr std::size_t kMostKept = 32;
+  constexpr std::size_t kMaxKept = 32;
   std::atomic<unsigned> arrived = 0, finished = 0;
   OverlappedResults all;
   (void)engine::run_jobs(kFirstCallers, kFirstCallers, {}, [&](std::uint64_t thread) {
@@ -76,7 +76,7 @@ OverlappedResults overlap_first_calls(const DividedRound& round, unsigned attemp
       if (call == 0) notes.begin_call(round.number, round.parts[index]);  // Later ones would hide a call that hangs.
       auto result = result_or_exception(round, index);
       if (call == 0) ++finished;
-      if (results.size() < kMostKept && std::ranges::find(results, result) == results.end())
+      if (results.size() < kMaxKept && std::ranges::find(results, result) == results.end())
         results.push_back(std::move(result));
     }
     return [&all, results = std::move(results)] { all.insert(all.end(), results.begin(), results.end()); };

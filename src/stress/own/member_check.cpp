@@ -61,10 +61,10 @@ experiment::Summary simulate_with_stops(const experiment::ExperimentConfig& conf
 
 std::optional<MemberFault> find_fault_of_members(experiment::ExperimentConfig config,
                                                  const experiment::SimulateOptions& options) {
-  constexpr Round kMostResumedRounds = 200;
+  constexpr Round kMaxResumedRounds = 200;
   const std::string names = name_users_members(config);
   if (names.empty()) return std::nullopt;
-  config.rounds = std::min(config.rounds, kMostResumedRounds);
+  config.rounds = std::min(config.rounds, kMaxResumedRounds);
   config.runtime.clock = experiment::Clock::simulated;
   config.runtime.threads = 1;
   const experiment::Summary straight = simulate_trial(config, options).summary;

@@ -61,9 +61,9 @@ class RaceSearch {
   }
 
   [[nodiscard]] bool is_enough(std::int64_t elapsed_ns, std::uint64_t pauses) const {
-    constexpr double kPausesPerSecond = 10'000, kMostExtension = 4;
+    constexpr double kPausesPerSecond = 10'000, kMaxExtension = 4;
     const bool has_pauses = static_cast<double>(pauses) >= kPausesPerSecond * least_s_;
-    return 1e-9 * static_cast<double>(elapsed_ns) >= (has_pauses ? 1 : kMostExtension) * least_s_;
+    return 1e-9 * static_cast<double>(elapsed_ns) >= (has_pauses ? 1 : kMaxExtension) * least_s_;
   }
 
   // Half of the threads pause before each call. When they wake up, they interrupt another call at a random point, so

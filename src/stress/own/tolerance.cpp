@@ -16,7 +16,7 @@ namespace {
 using Leaves = std::map<std::string, config::Value>;  // by JSON pointer
 
 // A shard may have many terms, so there is a least tolerance.
-constexpr double kLeastForDouble = 1e-9, kLeastForFloat = 1e-3;
+constexpr double kMinForDouble = 1e-9, kMinForFloat = 1e-3;
 
 void add_leaves(const config::Value& value, const std::string& pointer, Leaves& leaves) {
   if (value.is_array() && !value.array().empty()) {
@@ -78,11 +78,11 @@ ResultComparison::ResultComparison(const tasks::ShardCode& code, Round round, st
 
 // The error of a sum is at most its number of terms, times epsilon, times the sum of their magnitudes.
 ValueDifference ResultComparison::compare(const tasks::ShardResult& found, const tasks::ShardResult& expected) {
-  constexpr double kMost = 0.02;
+  constexpr double kMax = 0.02;
   if (code_.result_bytes(found) == code_.result_bytes(expected)) return {};
   const Leaves of_found = leaves_of(found), of_expected = leaves_of(expected);
-  const double least = epsilon_ > kLeastForDouble ? kLeastForFloat : kLeastForDouble;
-  const double tolerance = std::clamp(static_cast<double>(shards_.count) * epsilon_, least, kMost);
+  const double least = epsilon_ > kMinForDouble ? kMinForFloat : kMinForDouble;
+  const double tolerance = std::clamp(static_cast<double>(shards_.count) * epsilon_, least, kMax);
   return first_difference(of_found, of_expected, [&](const std::string& pointer, double a, double b) {
     return std::abs(a - b) <= tolerance * std::abs(b) || std::abs(a - b) <= tolerance * largest_term(pointer);
   });
@@ -131,8 +131,8 @@ ValueDifference compare_states(const tasks::ShardCode& found, const tasks::Shard
     return std::abs(number) <= std::numeric_limits<float>::max() && double{static_cast<float>(number)} == number;
   };
   return first_difference(leaves_of_state(found), of_expected, [&](const std::string& /*pointer*/, double a, double b) {
-    return std::abs(a - b) <= kLeastForDouble * largest ||
-           (is_float(a) && is_float(b) && std::abs(a - b) <= kLeastForFloat * std::abs(b));
+    return std::abs(a - b) <= kMinForDouble * largest ||
+           (is_float(a) && is_float(b) && std::abs(a - b) <= kMinForFloat * std::abs(b));
   });
 }
 

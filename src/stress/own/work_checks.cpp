@@ -23,7 +23,7 @@
 namespace stakemine::stress {
 namespace {
 
-constexpr Round kMostCheckedRounds = 100;
+constexpr Round kMaxCheckedRounds = 100;
 
 // What a process that has computed nothing else gets for the first round, one call after another.
 struct SerialRound {
@@ -57,7 +57,7 @@ class WorkChecker {
  public:
   WorkChecker(const NetworkStress& network, const StressOptions& options)
       : config_(network.config), all_rounds_(config_.rounds), duration_s_(network.duration_s), options_(options) {
-    config_.rounds = std::min(config_.rounds, kMostCheckedRounds);
+    config_.rounds = std::min(config_.rounds, kMaxCheckedRounds);
     config_.runtime.clock = experiment::Clock::simulated;
     config_.runtime.threads = 1;
     config_.report.attack_baselines = false;
@@ -117,7 +117,7 @@ class WorkChecker {
   // The child is stopped if it makes no step for a long time, or for a short one without using the processor. The
   // duration stops it only at a step, since it would otherwise hide a call that hangs.
   platform::ChildEnd in_child(const std::function<std::string()>& act) {
-    constexpr double kHung_s = 5, kSlow_s = 10, kIdle_s = 2, kLeastWork_s = 0.01, kSlowerFactor = 50, kSleepFactor = 3;
+    constexpr double kHung_s = 5, kSlow_s = 10, kIdle_s = 2, kMinWork_s = 0.01, kSlowerFactor = 50, kSleepFactor = 3;
     notes_->overlaps = false;
     std::uint64_t steps = notes_->steps;
     platform::ChildTimes at_step, at_work;
@@ -128,7 +128,7 @@ class WorkChecker {
       const std::uint64_t latest = notes_->steps;
       const bool has_stepped = std::exchange(steps, latest) != latest;
       if (has_stepped) at_step = at_work = now;
-      if (now.cpu_s > at_work.cpu_s + kLeastWork_s) at_work = now;
+      if (now.cpu_s > at_work.cpu_s + kMinWork_s) at_work = now;
       is_cut_short_ = has_stepped ? must_stop() : options_.stop.stop_requested();
       if (is_cut_short_) return false;
       if (notes_->overlaps) return now.waited_s < at_step.waited_s + kHung_s + kSlowerFactor * notes_->serial_s;
@@ -203,13 +203,12 @@ class WorkChecker {
 
   // Each attempt needs a new process, because a static variable is filled only once. Absent if they find nothing.
   std::optional<WorkVerdict> first_calls_in_children(const SerialRound& serial) {
-    constexpr unsigned kLeastAttempts = 2, kMostAttempts = 16;
+    constexpr unsigned kMinAttempts = 2, kMaxAttempts = 16;
     constexpr double kUsualTime_s = 1.5;
     notes_->serial_s = serial.parts_s;
     const double share_s = duration_s_ ? TimeLimit::longest_s(*duration_s_) / 4 : kUsualTime_s;
     const double end_s = elapsed_s() + std::min(kUsualTime_s, share_s);
-    for (unsigned attempt = 0; attempt < kLeastAttempts || (attempt < kMostAttempts && elapsed_s() < end_s);
-         ++attempt) {
+    for (unsigned attempt = 0; attempt < kMinAttempts || (attempt < kMaxAttempts && elapsed_s() < end_s); ++attempt) {
       const platform::ChildEnd end = compare_in_child(
           serial, [&](const DividedRound& round) { return overlap_first_calls(round, attempt, *notes_); });
       if (end.kind != Kind::returned) return race_in(end);
@@ -285,7 +284,7 @@ class WorkChecker {
         made.unchecked.push_back("your `compute` in " + rounds_after(repeated, all_rounds_));
       if (repeated != divided)
         made.unchecked.push_back("your `merge` and `apply` in " + rounds_after(divided, all_rounds_));
-    } else if (verdict.rounds == kMostCheckedRounds && all_rounds_ > verdict.rounds) {
+    } else if (verdict.rounds == kMaxCheckedRounds && all_rounds_ > verdict.rounds) {
       made.unchecked.push_back("your code in " + rounds_after(verdict.rounds, all_rounds_));
     }
     return made;

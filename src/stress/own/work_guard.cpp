@@ -60,7 +60,7 @@ class RunningCalls {
 
   // It counts ticks instead of reading the clock, since the whole process may be suspended. Empty if no call hangs.
   std::string tick(double patience_s) {
-    constexpr double kSlowerFactor = 4, kFirstRoundFactor = 30, kLeastCpuShare = 0.05;
+    constexpr double kSlowerFactor = 4, kFirstRoundFactor = 30, kMinCpuShare = 0.05;
     const double cpu_s = static_cast<double>(std::clock()) / CLOCKS_PER_SEC;
     double shards = 0, most_ticks = 0;
     for (const CallSlot& slot : *slots_) {
@@ -75,7 +75,7 @@ class RunningCalls {
       const double waited_s = kGuardTick_s * static_cast<double>(++slot.ticks);
       if (waited_s <= kGuardTick_s) slot.first_cpu_s = cpu_s;
       // Until a round has ended, nothing shows how long a call should take.
-      const bool may_be_slow = !has_applied.load(kUnordered) && cpu_s - slot.first_cpu_s > kLeastCpuShare * waited_s;
+      const bool may_be_slow = !has_applied.load(kUnordered) && cpu_s - slot.first_cpu_s > kMinCpuShare * waited_s;
       if (waited_s > (may_be_slow ? kFirstRoundFactor : 1) * patience_s + (kSlowerFactor + running) * usual_s)
         return slot.sentence(fmt::format("did not return within {:.0f} s", waited_s)) +
                ". Look for a deadlock or an endless loop. If the call is only slow, give ten times its time as "
