@@ -101,8 +101,8 @@ class SharedQueue {
   // Adds a part, which begins in wake_parts(). Returns false if there is no room for a further stack. The caller then
   // does the work itself.
   bool start(const auto& body, std::optional<std::size_t> priority) {
-    constexpr std::size_t kMostParts = 256;
-    if (parts_.size() >= kMostParts) return false;
+    constexpr std::size_t kMaxParts = 256;
+    if (parts_.size() >= kMaxParts) return false;
     try {
       auto fiber = std::make_unique<platform::Fiber>([this, body] { noting_failure(body); });
       parts_.push_back({priority, std::move(fiber)});

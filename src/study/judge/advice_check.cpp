@@ -216,7 +216,7 @@ bool learns_less(std::span<const ProbePair> pairs) {
 
 std::pair<AdviceAim, Constraint> best_aim(std::span<const ProbePair> pairs) {
   // The change must reach a missed target under at least this share of the seeds.
-  constexpr double kLeastRescued = 0.1;
+  constexpr double kMinRescued = 0.1;
 
   // Measure under each seed by how much the change achieves each aim.
   std::vector<double> target_margins;
@@ -229,7 +229,7 @@ std::pair<AdviceAim, Constraint> best_aim(std::span<const ProbePair> pairs) {
       speed_margins.push_back(std::log(gain / kLeastGain));
     }
     const bool reaches_missed_target = after.time_to_target_s && !before.time_to_target_s;
-    target_margins.push_back((reaches_missed_target ? 1 : 0) - kLeastRescued);
+    target_margins.push_back((reaches_missed_target ? 1 : 0) - kMinRescued);
     lost_work_margins.push_back(margin_of_saved_work(before, after));
   }
 

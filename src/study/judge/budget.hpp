@@ -12,12 +12,12 @@
 
 namespace stakemine::study {
 
-inline constexpr double kLeastDefaultBudget = 4e6;
+inline constexpr double kMinDefaultBudget = 4e6;
 
 class Budget {
  public:
   Budget(const ScaleStudy& study, double messages_of_curve)
-      : total_(std::max(kLeastDefaultBudget, kCurvesOfBudget * messages_of_curve)) {
+      : total_(std::max(kMinDefaultBudget, kCurvesOfBudget * messages_of_curve)) {
     const ScaleOptions& options = study.options();
     const bool uses_only_real_sizes = options.miniature >= study.sizes().back();
     if (uses_only_real_sizes) total_ = INFINITY;

@@ -137,12 +137,12 @@ class DesignSource final : public CandidateSource {
 
   // Whether a further design may get a check. By the old rules, the present one must have a result and be refuted.
   [[nodiscard]] bool may_check_further_design() const {
-    constexpr std::size_t kMostChecks = 8;
-    constexpr std::size_t kMostOldChecks = 5;
-    if (!tools_.old_rules) return result_.checks.size() != kMostChecks;
+    constexpr std::size_t kMaxChecks = 8;
+    constexpr std::size_t kMaxOldChecks = 5;
+    if (!tools_.old_rules) return result_.checks.size() != kMaxChecks;
     if (present_check().ruling != Ruling::refuted) return false;
     const bool has_result = criteria_of(goal_, present_check().design).has_value();
-    return has_result && result_.checks.size() != kMostOldChecks;
+    return has_result && result_.checks.size() != kMaxOldChecks;
   }
 
   // Tries the design that the search proposes, and then all designs from the best to the worst.

@@ -85,13 +85,13 @@ bool Constraint::may_hold() const {
 
 JudgeRules JudgeRules::of(const experiment::ExperimentConfig& config, std::span<const config::Override> changes,
                           double shards) {
-  constexpr double kMostSeeds = 320;
+  constexpr double kMaxSeeds = 320;
   // Divide the budget by the cost of a run. A run costs one assignment for each miner and round, or with dynamic
   // scheduling one for each shard if that is more.
   const double miner_rounds = static_cast<double>(config.miner_count()) * static_cast<double>(config.rounds);
   const double dispatched_shards = config.protocol.dispatch ? shards : 0;
   const double assignments = std::max(miner_rounds, dispatched_shards);
-  const double seeds = std::clamp(kMostAssignments / assignments, double{kMostNewSeeds}, kMostSeeds);
+  const double seeds = std::clamp(kMaxAssignments / assignments, double{kMaxNewSeeds}, kMaxSeeds);
   return {.is_stochastic = has_random_draws(config),
           .has_rare_faults = experiment::has_chance_faults(config),
           .has_own_rule = study::has_own_rule(config),
@@ -257,11 +257,11 @@ bool Judge::may_gain_from_more_seeds(Ruling ruling) const {
   return is_inconclusive && std::ranges::none_of(sample_.constraints, wastes_seeds);
 }
 
-// Beyond kMostNewSeeds, a safer candidate is cheaper to test, unless the doubt comes from a minority of bad runs and
+// Beyond kMaxNewSeeds, a safer candidate is cheaper to test, unless the doubt comes from a minority of bad runs and
 // the whole budget would remove it.
 bool Judge::is_hopeless(const Constraint& constraint) const {
   const std::vector<double>& margins = constraint.margins;
-  if (margins.size() < kMostNewSeeds || constraint.ruling() != Ruling::by_chance) return false;
+  if (margins.size() < kMaxNewSeeds || constraint.ruling() != Ruling::by_chance) return false;
 
   // Count the good runs: those with the best margin, or those that a fault has spared if they are more.
   const auto is_spared_by_fault = [](const RunFacts& run) { return run.unobserved_faults > 0U; };

@@ -14,9 +14,9 @@
 namespace stakemine::study {
 
 /// A candidate gets more new seeds than this only if a rare fault is in question.
-inline constexpr std::uint64_t kMostNewSeeds = 20;
+inline constexpr std::uint64_t kMaxNewSeeds = 20;
 /// The budget for the test of one candidate. It counts work instead of real time, which must not decide a result.
-inline constexpr double kMostAssignments = 3.2e6;
+inline constexpr double kMaxAssignments = 3.2e6;
 
 /// Consecutive repetitions. The study's first seed is repetition 0.
 struct SeedRange {
@@ -67,7 +67,7 @@ struct JudgeRules {
   bool has_rare_faults = false;  ///< whether faults or stragglers strike by chance
   bool has_own_rule = false;     ///< as study::has_own_rule()
   bool tests_margin = false;     ///< whether the candidate sets a time limit, and its network can be slowed down
-  std::uint64_t most_seeds = kMostNewSeeds;
+  std::uint64_t most_seeds = kMaxNewSeeds;
   bool is_at_boundary = true;  ///< whether a search has pushed it to a limit, so that one more bad run may refute it
 
   /// \param changes turn the base config into the candidate. \param shards assigned in a run.

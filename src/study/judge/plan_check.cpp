@@ -130,9 +130,9 @@ class ValueSource final : public CandidateSource {
   // Adds a value between two rejected ones, because a step may have jumped over all safe values. For example, one
   // deadline may wait too long, and the next one may lose the work. Returns whether it has added one.
   bool step_back() {
-    constexpr int kMostStepsBack = 3;
+    constexpr int kMaxStepsBack = 3;
     ++steps_back_;
-    if (steps_back_ > kMostStepsBack) return false;
+    if (steps_back_ > kMaxStepsBack) return false;
 
     std::vector<PlanAttempt> rejected;
     for (const Test& test : tests_) rejected.push_back(test.judged());

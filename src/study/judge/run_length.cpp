@@ -94,7 +94,7 @@ bool depends_on_rounds(const experiment::ExperimentConfig& config) {
 
 std::optional<LongerLength> longer_length(const experiment::ExperimentConfig& config, const RunLength& run,
                                           double most_assignments, double fewest_rounds) {
-  constexpr double kMostTimesAsLong = 1000;
+  constexpr double kMaxTimesAsLong = 1000;
   const bool uses_wall_clock = config.runtime.clock == experiment::Clock::wall;
   const bool has_ended_early = run.rounds < static_cast<double>(config.rounds);
   if (uses_wall_clock || config.stop_when || has_ended_early || has_users_code(config)) return std::nullopt;
@@ -105,7 +105,7 @@ std::optional<LongerLength> longer_length(const experiment::ExperimentConfig& co
 
   // Find the rounds that the budget allows. Allow fewer if the task really trains a model, because its assignments cost
   // far more than the budget assumes.
-  const double max_factor = config.task.is<tasks::LearningTask>() ? kTimesAsLong : kMostTimesAsLong;
+  const double max_factor = config.task.is<tasks::LearningTask>() ? kTimesAsLong : kMaxTimesAsLong;
   const double allowed_factor = std::min(max_factor, most_assignments / run.assignments);
   const double allowed_rounds = std::floor(run.rounds * allowed_factor);
   const double wanted_rounds = std::max(kTimesAsLong * run.rounds, std::ceil(fewest_rounds));
@@ -157,7 +157,7 @@ void store_lengths(const experiment::ExperimentConfig& config, const experiment:
                       .assignments = assignments_made(config, result)};
   facts.insert(facts.end(), {{kRoundsFact, run.rounds}, {kTimeFact, run.time_s}, {kAssignmentsFact, run.assignments}});
 
-  const double budget_of_seed = kMostAssignments / kLongRunSeeds;
+  const double budget_of_seed = kMaxAssignments / kLongRunSeeds;
   const double fewest_rounds = rounds_for_asynchronous_warm_up(config, result, run);
   const std::optional<LongerLength> longer = longer_length(config, run, budget_of_seed, fewest_rounds);
   if (!longer) return;

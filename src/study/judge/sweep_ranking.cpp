@@ -93,7 +93,7 @@ std::vector<SweepOption> ranked_options(const SweepTrials& judged, std::span<con
 // option that is best overall.
 std::vector<std::string> exceptions_of(const SweepTrials& judged, const SweepRanking& ranking,
                                        std::span<const std::uint64_t> options) {
-  constexpr double kLeastException = 0.05;
+  constexpr double kMinException = 0.05;
   std::vector<std::string> cells;
   for (const std::uint64_t setting : ranking.settings) {
     const std::vector<SweepOption> ranked_here = ranked_options(judged, options, {&setting, 1});
@@ -104,7 +104,7 @@ std::vector<std::string> exceptions_of(const SweepTrials& judged, const SweepRan
     if (best_here.failures.failed > 0) continue;
     const double lead = std::abs(relative_lead(best_here.estimate.value, overall_best->estimate.value));
     const bool has_more_defects = overall_best->place == RankPlace::set_aside;
-    if (has_more_defects || lead > kLeastException) cells.push_back(judged.sweep().name(setting + best_here.cell));
+    if (has_more_defects || lead > kMinException) cells.push_back(judged.sweep().name(setting + best_here.cell));
   }
   return cells;
 }

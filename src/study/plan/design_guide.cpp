@@ -62,9 +62,9 @@ double smallest_nonzero_criterion(std::span<const Criteria> all, std::size_t cri
 // is a quarter of the smallest figure that is not 0.
 double unit_of_scale(double limit, std::span<const Criteria> all, std::size_t criterion) {
   constexpr double kShare = 0.25;
-  constexpr double kLeastUnit = 1e-100;
+  constexpr double kMinUnit = 1e-100;
   const double reference = limit == 0 ? smallest_nonzero_criterion(all, criterion) : std::abs(limit);
-  return reference > 0 ? std::max(kLeastUnit, kShare * reference) : 1;
+  return reference > 0 ? std::max(kMinUnit, kShare * reference) : 1;
 }
 
 }  // namespace
@@ -95,7 +95,7 @@ SeedCorrection::SeedCorrection(const Goal& goal, std::span<const Design> designs
 }
 
 void SeedCorrection::fit_shift(std::size_t criterion, std::span<const SeedPair> pairs) {
-  constexpr std::size_t kFewestPairs = 3;
+  constexpr std::size_t kMinPairs = 3;
   constexpr double kUnknownDeviation = 0.1;
   const auto shift_of = [&](const SeedPair& pair) {
     const auto& [of_first_seed, of_all_seeds] = pair;
@@ -107,7 +107,7 @@ void SeedCorrection::fit_shift(std::size_t criterion, std::span<const SeedPair> 
 
   double squares = 0;
   for (const SeedPair& pair : pairs) squares += std::pow(shift_of(pair) - scale.offset, 2);
-  const double deviation = pairs.size() < kFewestPairs ? kUnknownDeviation : std::sqrt(squares / (count - 1));
+  const double deviation = pairs.size() < kMinPairs ? kUnknownDeviation : std::sqrt(squares / (count - 1));
   // Let the deviation be at least half the offset. The designs that have all seeds are often similar, so their shift
   // from the first seed may overstate that of others.
   scale.deviation = std::max(deviation, scale.offset / 2);

@@ -26,7 +26,7 @@ namespace {
 constexpr std::uint64_t kFirstValues = 9;
 constexpr double kPlanTolerance = 0.01;
 // A bisection is limited to so many halvings, because next to 0 two values never differ by less than 1 %.
-constexpr int kMostBisections = 64;
+constexpr int kMaxBisections = 64;
 // After so many halvings, the search takes geometric means. It then replaces an end of 0 by this number, which as a
 // time is one tick of the clock.
 constexpr double kSmallestPlanNumber = 1e-9;
@@ -149,10 +149,10 @@ std::vector<config::Value> next_middles(const PlanConfig& plan, const config::Va
 // Inserts middles, from the back of the list, wherever two neighbours of equal sign differ by over a factor of three.
 // In a wide range, the last steps between the values to check would otherwise go much too far.
 void split_large_plan_steps(const PlanConfig& plan, std::vector<config::Value>& values) {
-  constexpr std::size_t kMostWithSteps = 16;
+  constexpr std::size_t kMaxWithSteps = 16;
   constexpr double kLargestStep = 3;
   std::size_t i = values.size() - 1;
-  while (i > 0 && values.size() < kMostWithSteps) {
+  while (i > 0 && values.size() < kMaxWithSteps) {
     const double left = config::number_in_base_unit(values[i - 1]);
     const double right = config::number_in_base_unit(values[i]);
     const bool may_stay = left * right <= 0 || std::max(left / right, right / left) <= kLargestStep;
@@ -239,7 +239,7 @@ class PlanSearch {
   // Returns the values that the judge may test, the safest first and the answer last. Each further one halves the
   // distance to the answer, or for a time limit to the answer plus its margin.
   [[nodiscard]] std::vector<config::Value> values_to_check(const PlanAttempt& answer, const StoredRules& rules) const {
-    constexpr std::size_t kMostValues = 7;
+    constexpr std::size_t kMaxValues = 7;
     const PlanAttempt* const safest = safest_attempt(answer, rules);
     if (safest == nullptr) return {answer.value};
 
@@ -252,7 +252,7 @@ class PlanSearch {
     }
 
     std::vector<config::Value> values{safest->value};
-    while (values.size() < kMostValues) {
+    while (values.size() < kMaxValues) {
       const std::vector<config::Value> middle = next_middles(plan_, nearest.front(), values.back(), 1);
       if (middle.empty()) break;
       values.push_back(middle.front());
@@ -407,7 +407,7 @@ class PlanSearch {
     if (neighbours == result_.attempts.end()) return;
     PlanAttempt preferred = *neighbours;
     PlanAttempt other = *std::next(neighbours);
-    for (int step = 0; step < kMostBisections; ++step) {
+    for (int step = 0; step < kMaxBisections; ++step) {
       const bool has_middle = try_middle(preferred, other);
       if (!has_middle || has_ended()) return;
       // The middle fails too. It replaces the end that fails in the same way.
@@ -447,8 +447,8 @@ class PlanSearch {
   // Halves the gaps on both sides of the closest value, until the curve there is too flat to reach the limit. A figure
   // that falls and rises again may meet its limit only in a narrow dip.
   void search_dip() {
-    constexpr int kMostSteps = 6;
-    for (int step = 0; step < kMostSteps; ++step) {
+    constexpr int kMaxSteps = 6;
+    for (int step = 0; step < kMaxSteps; ++step) {
       // Order the attempts from the preferred end of the range.
       std::vector<PlanAttempt> ordered = result_.attempts;
       std::ranges::sort(ordered, {}, &PlanAttempt::number);
@@ -502,10 +502,10 @@ class PlanSearch {
   // result. If halving does not get there, it takes as many geometric means again before it gives up.
   void bisect(PlanAttempt meets, PlanAttempt fails) {
     for (int step = 0; !ends_bisection(plan_, meets.number, fails.number); ++step) {
-      const bool is_geometric = step >= kMostBisections;
+      const bool is_geometric = step >= kMaxBisections;
       const std::optional<config::Value> middle =
           is_geometric ? geometric_middle(meets, fails) : middle_of(plan_, meets.value, fails.value);
-      result_.gave_up = step >= 2 * kMostBisections || (is_geometric && !middle);
+      result_.gave_up = step >= 2 * kMaxBisections || (is_geometric && !middle);
       if (!middle || result_.gave_up) break;
 
       // Fill the free threads with the values that the next steps may need.

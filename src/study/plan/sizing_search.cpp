@@ -17,7 +17,7 @@ namespace {
 // So many designs are proposed together. The number must not depend on the threads, since the result would.
 constexpr std::size_t kDesignsAtOnce = 4;
 // A design that is expected to gain less than this share is not worth a run.
-constexpr double kLeastPromise = 1e-3;
+constexpr double kMinPromise = 1e-3;
 
 // Ends a search that was interrupted, or that has reached the end of its journal.
 struct RunsAreMissing : std::exception {};
@@ -26,12 +26,12 @@ struct RunsAreMissing : std::exception {};
 std::size_t max_explored_designs(const DesignSpace& space) {
   constexpr double kValuesOfRange = 5;
   constexpr double kShare = 1.0 / 6;
-  constexpr double kFewest = 64;
-  constexpr double kMost = 200;
+  constexpr double kMin = 64;
+  constexpr double kMax = 200;
   double cells = 1;
   for (const SearchAxis& axis : space.axes())
     cells *= axis.is_range() ? kValuesOfRange : static_cast<double>(axis.choices());
-  return static_cast<std::size_t>(std::clamp(kShare * cells, kFewest, kMost));
+  return static_cast<std::size_t>(std::clamp(kShare * cells, kMin, kMax));
 }
 
 // Returns points that differ from the centre on one axis, spread over its whole length. Each pass has other ones.
@@ -151,7 +151,7 @@ class SizingSearch {
   // This reference is chosen by the first seed. If it does less under the other seeds, a few of its rivals get all
   // seeds too.
   void measure_most_work(const WorkMeasure& measure) {
-    constexpr double kLeastLead = 1.01;
+    constexpr double kMinLead = 1.01;
     while (true) {
       // Find the most work among the designs with all seeds, and the strongest rival among the others.
       double max_first_work = 0;
@@ -171,8 +171,8 @@ class SizingSearch {
       if (rival == nullptr) return;
 
       // A rival that leads under the first seed always gets all seeds. Of those that lead only the means, a few do.
-      const bool leads_first_seeds = rival_work > kLeastLead * max_first_work;
-      const bool leads_means = rival_work > kLeastLead * max_mean_work;
+      const bool leads_first_seeds = rival_work > kMinLead * max_first_work;
+      const bool leads_means = rival_work > kMinLead * max_mean_work;
       if (!leads_first_seeds) {
         if (!leads_means || rivals_left_ == 0) return;
         --rivals_left_;
@@ -273,10 +273,10 @@ class SizingSearch {
 
   // Runs the designs that promise most, batch after batch, until they promise little or the budget is used up.
   void explore() {
-    constexpr std::size_t kFewestPerAxis = 8;
+    constexpr std::size_t kMinPerAxis = 8;
     constexpr std::size_t kQuietBatches = 2;
     try_first_points();
-    const std::size_t min_runs = kFewestPerAxis * space_.axes().size();
+    const std::size_t min_runs = kMinPerAxis * space_.axes().size();
     const std::size_t max_runs = max_explored_designs(space_);
     // Limit the points as well. Designs that the config refuses cost no run, but the models grow with them.
     const std::size_t max_points = 2 * max_runs;
@@ -292,7 +292,7 @@ class SizingSearch {
       const ProposedBatch batch = propose_batch();
       const bool has_new_points = try_points(batch.points);
       if (!has_new_points) return;
-      const bool is_quiet = batch.first_promise < kLeastPromise;
+      const bool is_quiet = batch.first_promise < kMinPromise;
       quiet_batches = is_quiet ? quiet_batches + 1 : 0;
       complete(goal_);
     }
@@ -336,14 +336,14 @@ class SizingSearch {
   // Slides the best design along all ranges twice, because a move along one range can create slack for another. Further
   // passes would only make tiny steps along a limit.
   void polish(const Goal& goal) {
-    constexpr int kMostPasses = 2;
-    for (int pass = 0; pass < kMostPasses; ++pass) slide_along_ranges(goal);
+    constexpr int kMaxPasses = 2;
+    for (int pass = 0; pass < kMaxPasses; ++pass) slide_along_ranges(goal);
   }
 
   // Runs a few designs that promise most for goals with other limits.
   void search_briefly(const std::vector<Goal>& goals) {
     constexpr int kPasses = 4;
-    constexpr double kMinBriefPromise = 5 * kLeastPromise;
+    constexpr double kMinBriefPromise = 5 * kMinPromise;
     for (int pass = 0; pass < kPasses; ++pass) {
       guide_.learn(points_, result_.designs);
       std::vector<DesignPoint> points;
@@ -361,9 +361,9 @@ class SizingSearch {
   // Tries designs that are far from the best one, and goes on from a better one. A figure can jump, for example where
   // one slow miner decides. The fitted models and short moves miss a better design beyond such a jump.
   void widen() {
-    constexpr std::size_t kMostPasses = 8;
+    constexpr std::size_t kMaxPasses = 8;
     const std::size_t max_explored = max_explored_designs(space_);
-    for (std::size_t pass = 0; pass < kMostPasses; ++pass) {
+    for (std::size_t pass = 0; pass < kMaxPasses; ++pass) {
       const std::optional<std::size_t> leader = best(goal_);
       if (!leader) return;
       std::vector<DesignPoint> points = points_across(space_, points_[*leader], pass);
@@ -456,7 +456,7 @@ class SizingSearch {
 
   // Lets the judge test the chosen design on new seeds, and proposes a safer design after each test that fails.
   void check(const std::optional<JudgeRules>& old_rules) {
-    constexpr std::uint64_t kFewestSeeds = 3;
+    constexpr std::uint64_t kMinSeeds = 3;
     constexpr double kErrorsOfSlack = 4;
     Goal stricter = goal_;
     const auto config = [this](std::size_t index) { return sweep_->config_with(result_.designs[index].changes); };
@@ -474,7 +474,7 @@ class SizingSearch {
     SearchRuns* const long_runs = varies_rounds(sweep_->axes()) ? nullptr : &runs_->search_runs();
     const DesignTools tools{
         .config = config, .fill = add_runs, .propose = propose, .old_rules = old_rules, .long_runs = long_runs};
-    const SeedRange new_seeds{.first = seeds_, .count = std::clamp(seeds_, kFewestSeeds, kMostNewSeeds)};
+    const SeedRange new_seeds{.first = seeds_, .count = std::clamp(seeds_, kMinSeeds, kMaxNewSeeds)};
     const bool has_all_runs = check_designs(goal_, new_seeds, tools, result_);
     if (!has_all_runs) throw RunsAreMissing{};
   }

@@ -10,7 +10,7 @@ namespace stakemine::study {
 namespace {
 
 constexpr double kUsualWeight = 0.3;
-constexpr double kLeastVariance = 1e-12;
+constexpr double kMinVariance = 1e-12;
 
 // The sum of products over the length of the first list.
 double dot_product(const std::vector<double>& shorter, const std::vector<double>& longer) {
@@ -66,7 +66,7 @@ double Surrogate::factorise() {
 
   // Take the maximum-likelihood estimate of the variance.
   const auto count = static_cast<double>(values_.size());
-  variance_ = std::max(kLeastVariance, dot_product(residuals_, residuals_) / count);
+  variance_ = std::max(kMinVariance, dot_product(residuals_, residuals_) / count);
 
   // The log-likelihood is −n/2 · log(variance) − log det L.
   double log_density = -count / 2 * std::log(variance_);
@@ -83,11 +83,11 @@ double Surrogate::factorise() {
 
 void Surrogate::fit(std::vector<Position> positions, std::vector<double> values) {
   constexpr double kWeightStep = 3;
-  constexpr double kLeastWeight = 1e-4;
-  constexpr double kMostWeight = 100;
+  constexpr double kMinWeight = 1e-4;
+  constexpr double kMaxWeight = 100;
   constexpr double kNoiseStep = 10;
-  constexpr double kLeastNoise = 1e-6;
-  constexpr double kMostNoise = 0.1;
+  constexpr double kMinNoise = 1e-6;
+  constexpr double kMaxNoise = 0.1;
   constexpr std::size_t kFewObservations = 80;
   positions_ = std::move(positions);
   values_ = std::move(values);
@@ -113,8 +113,8 @@ void Surrogate::fit(std::vector<Position> positions, std::vector<double> values)
     }
     parameter = before;
   };
-  for (double& weight : weights_) improve(weight, kWeightStep, kLeastWeight, kMostWeight);
-  improve(noise_, kNoiseStep, kLeastNoise, kMostNoise);
+  for (double& weight : weights_) improve(weight, kWeightStep, kMinWeight, kMaxWeight);
+  improve(noise_, kNoiseStep, kMinNoise, kMaxNoise);
   factorise();  // The factor may still be that of a rejected value.
 }
 
@@ -127,7 +127,7 @@ void Surrogate::assume(const Position& position) {
 Surrogate::Prediction Surrogate::predict(const Position& position) const {
   const std::vector<double> solved = whitened(position, factor_.size());
   const double mean = mean_ + dot_product(solved, residuals_);
-  const double unexplained_share = std::max(kLeastVariance, 1 - dot_product(solved, solved));
+  const double unexplained_share = std::max(kMinVariance, 1 - dot_product(solved, solved));
   return {.mean = mean, .deviation = std::sqrt(variance_ * unexplained_share)};
 }
 

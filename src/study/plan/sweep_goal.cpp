@@ -85,8 +85,8 @@ bool Sweep::skips(std::uint64_t cell) const {
 
 // Looks for a cell that the config accepts, among cells that are spread over the grid.
 void Sweep::find_valid_cell() {
-  constexpr std::uint64_t kMostTried = 4096;
-  for (std::uint64_t index = 0; index < std::min(cell_count_, kMostTried); ++index) {
+  constexpr std::uint64_t kMaxTried = 4096;
+  for (std::uint64_t index = 0; index < std::min(cell_count_, kMaxTried); ++index) {
     valid_cell_ = spread_cell(index);
     if (!skips(valid_cell_)) return;
   }

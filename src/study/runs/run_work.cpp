@@ -38,10 +38,10 @@ constexpr double kNotableWarmUpSlowdown = 1.05;
 // Whether an asynchronous run is too short for its miners to have enough turns.
 bool has_too_few_asynchronous_turns(const experiment::RunResult& result, const protocol::MetricTotal& staleness) {
   // Require ten turns. Each miner ends the run with about half a turn that does not count, which is 5 % of ten.
-  constexpr double kFewestTurns = 10;
+  constexpr double kMinTurns = 10;
   const bool is_getting_faster =
       waits_for_shared_link(result.summary) && slowdown_by_first_half(result.rounds) > kNotableWarmUpSlowdown;
-  const double needed_turns = is_getting_faster ? kTurnsOnSharedLink : kFewestTurns;
+  const double needed_turns = is_getting_faster ? kTurnsOnSharedLink : kMinTurns;
 
   // Convert the turns to rounds by the mean staleness. A turn lasts as many rounds as its update is stale.
   const auto rounds = static_cast<double>(staleness.rounds);

@@ -16,13 +16,13 @@ using protocol::QueueOrder;
 
 // On links that both directions share, the cost of simulating a message grows with the number of miners.
 double affordable_chunks(const experiment::ExperimentConfig& config) {
-  constexpr double kMostOfRun = 5e6, kMostOfRound = 2e5, kOnSharedLinks = 1e8;
+  constexpr double kMaxOfRun = 5e6, kMaxOfRound = 2e5, kOnSharedLinks = 1e8;
   const auto* const graph = config.network.options_as<network::Graph::Options>();
   const bool is_linear = graph == nullptr || std::ranges::count(graph->links, network::GraphSharing::shared,
                                                                 &network::GraphLinkConfig::sharing) == 0;
   const double of_run =
-      is_linear ? kMostOfRun : std::min(kMostOfRun, kOnSharedLinks / static_cast<double>(config.miner_count()));
-  return std::min(kMostOfRound, of_run / static_cast<double>(config.rounds));
+      is_linear ? kMaxOfRun : std::min(kMaxOfRun, kOnSharedLinks / static_cast<double>(config.miner_count()));
+  return std::min(kMaxOfRound, of_run / static_cast<double>(config.rounds));
 }
 
 double cores_of(const experiment::ExperimentConfig& config) {
@@ -168,8 +168,7 @@ double needed_budget(const Draft& draft) {
   }
   if (const config::Value* const all = draft.changed("/exchange/all_to_all"); all != nullptr && !all->is_null())
     chunks += miners * miners * chunks_for_piece;
-  return 2 * chunks <= draft.size().run.messages ? 0
-                                                 : kLeastDefaultBudget * chunks / affordable_chunks(draft.written());
+  return 2 * chunks <= draft.size().run.messages ? 0 : kMinDefaultBudget * chunks / affordable_chunks(draft.written());
 }
 
 SettingValues queue_values(const Draft& draft) {

@@ -84,8 +84,8 @@ Change same_job(const config::FieldOptions& field, std::vector<config::Override>
 }
 
 Change batch_in_shards(const ExperimentConfig& config, double shards, const config::FieldOptions& field) {
-  constexpr double kMostShards = 1e9;
-  if (shards > kMostShards) return {};
+  constexpr double kMaxShards = 1e9;
+  if (shards > kMaxShards) return {};
   const tasks::TimingTask::Options& task = *timing_of(config);
   std::vector<config::Override> set{{{"task", "shards"}, static_cast<std::uint64_t>(shards)}};
   if (const double bytes = task.shard_size_bytes.value_or(0) * static_cast<double>(task.shards.value_or(0)); bytes > 0)
@@ -95,7 +95,7 @@ Change batch_in_shards(const ExperimentConfig& config, double shards, const conf
 
 // Only "timing", and "synthetic" with equal shards, say what a part of a shard would cost.
 Change finer_shards(const ExperimentConfig& config, std::uint64_t parts) {
-  constexpr double kMostShards = 1e12, kManyBytes = 100;
+  constexpr double kMaxShards = 1e12, kManyBytes = 100;
   static const config::FieldOptions kDesign{
       .relief = config::becomes("", kRoundingLimit, "The job must allow smaller shards.")};
   const auto* const task = config.task.options_as<tasks::SyntheticTask::Options>();
@@ -109,7 +109,7 @@ Change finer_shards(const ExperimentConfig& config, std::uint64_t parts) {
   const std::uint64_t shards = tasks::shards_of(*task, config.miner_count());
   const double work = rules.work.constant() / static_cast<double>(parts),
                bytes = rules.size_bytes.constant() / static_cast<double>(parts);
-  if (static_cast<double>(shards) * static_cast<double>(parts) > kMostShards) return {};
+  if (static_cast<double>(shards) * static_cast<double>(parts) > kMaxShards) return {};
   if (bytes < kManyBytes && bytes != std::floor(bytes)) return {};  // A shard has whole bytes.
   using config::Dimension;
   std::vector<config::Override> set{{{"task", task->shard_time_s ? "shard_time" : "shard_work"},

@@ -15,9 +15,9 @@ namespace {
 // A time limit may lose this share of the work on slower hardware.
 constexpr double kLossOnSlowerHardware = 0.01;
 // A promise gets this many seeds at most, and only to observe a rare fault.
-constexpr std::uint64_t kMostSeedsOfPromise = 320;
+constexpr std::uint64_t kMaxSeedsOfPromise = 320;
 // So many seeds still give a useful interval.
-constexpr std::uint64_t kFewestSeedsOfPromise = 3;
+constexpr std::uint64_t kMinSeedsOfPromise = 3;
 
 bool can_be_lengthened(const FieldChange& field) {
   return is_time_limit(field) && field.set.empty();
@@ -43,7 +43,7 @@ bool is_imprecise(const FigureEstimate& time_s) {
 // A promise has two constraints: its interval is within 25 %, and all its runs reach the target. It asks for more seeds
 // until the interval is within 5 %.
 Sample sample_of_promise(Promise& promise, const Scorer& scorer) {
-  constexpr double kWide = 0.25, kMostMessages = 4e5;
+  constexpr double kWide = 0.25, kMaxMessages = 4e5;
   const std::uint64_t seeds = promise.runs.size();
   promise.reached = static_cast<std::uint64_t>(
       std::ranges::count_if(promise.runs, [](const Probe& run) { return run.time_to_target_s.has_value(); }));
@@ -56,8 +56,8 @@ Sample sample_of_promise(Promise& promise, const Scorer& scorer) {
     is_narrow.margins.push_back((1 + kWide) * mean_s - one.value);
     sample.runs.push_back(one.run);
   }
-  const bool needs_more = is_imprecise(promise.time_s) && seeds < kMostNewSeeds &&
-                          static_cast<double>(seeds) * messages_of(promise.runs.front()) <= kMostMessages;
+  const bool needs_more = is_imprecise(promise.time_s) && seeds < kMaxNewSeeds &&
+                          static_cast<double>(seeds) * messages_of(promise.runs.front()) <= kMaxMessages;
   if (needs_more) sample.fewest_seeds = seeds + 1;
   sample.constraints = {is_narrow, {needs_more || !scorer.has_target() || promise.reached == seeds}};
   return sample;
@@ -76,8 +76,8 @@ class Evaluator::ChangeTest final : public CandidateSource {
   ChangeTest(Evaluator& evaluator, std::uint64_t nodes, Change& change, SeedRange first, double messages,
              std::uint64_t most_seeds)
       : evaluator_(evaluator), nodes_(nodes), change_(change), seeds_(first) {
-    const double most_messages = is_large(evaluator.study_) ? evaluator.budget().of_extras() : kMostAssignments;
-    const auto affordable = static_cast<std::uint64_t>(std::min(most_messages, kMostAssignments) / messages);
+    const double most_messages = is_large(evaluator.study_) ? evaluator.budget().of_extras() : kMaxAssignments;
+    const auto affordable = static_cast<std::uint64_t>(std::min(most_messages, kMaxAssignments) / messages);
     rules_ = {.is_stochastic = !evaluator.is_exact(nodes, change, Fidelity::real),
               .tests_margin = std::ranges::any_of(change, is_time_limit) && can_be_slowed(evaluator.study_.base()),
               .most_seeds = seeds_.count == 1 ? 1 : std::max(seeds_.count, std::min(most_seeds, affordable)),
@@ -110,8 +110,8 @@ class Evaluator::ChangeTest final : public CandidateSource {
   }
 
   bool fall_back() override {
-    constexpr int kMostSteps = 4;
-    if (std::ranges::none_of(change_, can_be_lengthened) || steps_ == kMostSteps) return false;
+    constexpr int kMaxSteps = 4;
+    if (std::ranges::none_of(change_, can_be_lengthened) || steps_ == kMaxSteps) return false;
     if (!is_tight && ruling_ != Ruling::no_margin) return false;
     ++steps_;
     for (FieldChange& one : change_)
@@ -131,7 +131,7 @@ class Evaluator::ChangeTest final : public CandidateSource {
 };
 
 Extent Evaluator::extent_of_confirmation(std::uint64_t nodes, const Change& change, Length length) {
-  return within_budget(nodes, change, {unused_seeds(nodes), rounds(length)}, kFewestSeedsOfPromise);
+  return within_budget(nodes, change, {unused_seeds(nodes), rounds(length)}, kMinSeedsOfPromise);
 }
 
 Promise Evaluator::promise(std::uint64_t nodes, Change change) {
@@ -141,7 +141,7 @@ Promise Evaluator::promise(std::uint64_t nodes, Change change) {
   promise.extent = extent_of_confirmation(nodes, promise.change, Length::whole);
   Probe whole = *first;
   if (!keeps_rounds_) whole.rounds = static_cast<double>(promise.extent.rounds);
-  ChangeTest test{*this, nodes, promise.change, promise.extent.seeds, messages_of(whole), kMostSeedsOfPromise};
+  ChangeTest test{*this, nodes, promise.change, promise.extent.seeds, messages_of(whole), kMaxSeedsOfPromise};
   promise.ruling = test.decide([&](SeedRange seeds) -> std::optional<Sample> {
     promise.extent.seeds = seeds;
     promise.runs = run(nodes, promise.change, promise.extent);
@@ -204,7 +204,7 @@ std::optional<Remedy> Evaluator::confirm(std::uint64_t nodes, Change& change, Ev
                                      : extent_of_confirmation(nodes, change, Length::own);
   const double messages =
       messages_of(*first) * static_cast<double>(extent.rounds) / static_cast<double>(rounds(Length::own));
-  ChangeTest test{*this, nodes, change, extent.seeds, messages, evidence == Evidence::longer_runs ? kMostNewSeeds : 0};
+  ChangeTest test{*this, nodes, change, extent.seeds, messages, evidence == Evidence::longer_runs ? kMaxNewSeeds : 0};
   std::vector<ProbePair> tested;
   const Ruling ruling = test.decide([&](SeedRange seeds) -> std::optional<Sample> {
     tested = pairs(nodes, change, {has_one_seed ? SeedRange{} : seeds, extent.rounds});
@@ -217,11 +217,11 @@ std::optional<Remedy> Evaluator::confirm(std::uint64_t nodes, Change& change, Ev
         changes_design(change) ? test.is_tight || study::learns_less(tested) : gives_up_sooner(tested);
     Sample sample{{best_aim(tested).second, {!does_harm}}};
     for (const ProbePair& pair : tested) sample.runs.push_back(pair.second.facts);
-    if (added_loss(most) > std::max(0.0, added_loss(least)) + kNotableLoss / 2) sample.fewest_seeds = kMostNewSeeds;
+    if (added_loss(most) > std::max(0.0, added_loss(least)) + kNotableLoss / 2) sample.fewest_seeds = kMaxNewSeeds;
     return sample;
   });
   // If the budget has allowed too few seeds to decide, the advice is listed as not confirmed.
-  if (ruling < (test.rules().most_seeds < kMostNewSeeds ? Ruling::by_chance : Ruling::rare_fault)) return std::nullopt;
+  if (ruling < (test.rules().most_seeds < kMaxNewSeeds ? Ruling::by_chance : Ruling::rare_fault)) return std::nullopt;
 
   Remedy remedy = remedy_of_means(tested, nodes);
   remedy.check->new_seeds = has_one_seed ? 0 : tested.size();

@@ -80,12 +80,12 @@ Evaluator::Evaluator(const ScaleStudy& study, Probes& probes, std::uint64_t larg
 // The hundreds of miners of a miniature meet in one round what a small network meets in several.
 void Evaluator::choose_short_runs(const Probe& base) {
   constexpr double kMessagesOfGuidedMiner = 24;
-  constexpr std::uint64_t kFewestUnlikeRounds = 5;
+  constexpr std::uint64_t kMinUnlikeRounds = 5;
   const double messages =
       std::max(base.messages, std::min(2 * base.shards, kMessagesOfGuidedMiner * static_cast<double>(largest_)));
   has_dear_runs_ = trains_model_ || messages * base.rounds.value_or(1) > kMessagesOfScreening;
   if (keeps_rounds_ || study_.base().protocol.is_asynchronous()) return;
-  const std::uint64_t fewest = has_alike_rounds_ || has_miniature(largest_) ? 1 : kFewestUnlikeRounds;
+  const std::uint64_t fewest = has_alike_rounds_ || has_miniature(largest_) ? 1 : kMinUnlikeRounds;
   std::uint64_t rounds = count_within(trains_model_ ? 0 : kMessagesOfScreening, messages, fewest, timing_rounds_);
   const auto start = [&] {
     return probes_.run({largest_, 0, with_rounds({}, rounds), Hardware::as_described, Fidelity::miniature});

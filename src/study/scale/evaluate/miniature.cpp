@@ -21,7 +21,7 @@ namespace stakemine::study {
 namespace {
 
 constexpr std::uint64_t kDefaultMiniature = 400;
-constexpr std::uint64_t kLeastShrinkage = 2;
+constexpr std::uint64_t kMinShrinkage = 2;
 
 // A log without a number of shards has one shard for each of its rows.
 bool has_countable_shards(const tasks::SyntheticTask::Options& task) {
@@ -97,25 +97,25 @@ void shrink_network(config::Choice<network::NetworkModel>& model, const Shrinkag
 }  // namespace
 
 bool is_large(const ScaleStudy& study) {
-  return study.sizes().back() / kLeastShrinkage >= study.options().miniature.value_or(kDefaultMiniature);
+  return study.sizes().back() / kMinShrinkage >= study.options().miniature.value_or(kDefaultMiniature);
 }
 
 // A miniature grows until each group and each place keeps its share of the miners, and until the rounding of its shards
 // is harmless.
 std::uint64_t miners_of_miniature(const ScaleStudy& study, std::uint64_t nodes) {
-  constexpr double kFewestOfPart = 8, kFewestShards = 200;
+  constexpr double kMinOfPart = 8, kMinShards = 200;
   const experiment::ExperimentConfig& config = study.base();
   if (!study.options().seeks_advice || !is_large(study) || !can_shrink(config)) return nodes;
   const auto shards = tasks::shards_of(*config.task.options_as<tasks::SyntheticTask::Options>(), nodes);
   double miners = std::max(static_cast<double>(study.options().miniature.value_or(kDefaultMiniature)),
-                           kFewestShards * static_cast<double>(nodes) / static_cast<double>(shards));
+                           kMinShards * static_cast<double>(nodes) / static_cast<double>(shards));
   const auto keep_part = [&](std::uint64_t part, std::uint64_t whole) {
-    if (part > 0) miners = std::max(miners, kFewestOfPart * static_cast<double>(whole) / static_cast<double>(part));
+    if (part > 0) miners = std::max(miners, kMinOfPart * static_cast<double>(whole) / static_cast<double>(part));
   };
   for (const experiment::MinerGroup& group : config.miners) keep_part(group.nodes(), config.miner_count());
   const std::uint64_t largest = study.sizes().back();
   for (const auto& [place, count] : experiment::nodes_by_place(base_of_size(study, largest))) keep_part(count, largest);
-  return miners * kLeastShrinkage <= static_cast<double>(nodes) ? static_cast<std::uint64_t>(miners) : nodes;
+  return miners * kMinShrinkage <= static_cast<double>(nodes) ? static_cast<std::uint64_t>(miners) : nodes;
 }
 
 bool keeps_miniature(std::span<const config::Override> changes) {

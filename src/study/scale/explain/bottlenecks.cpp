@@ -75,7 +75,7 @@ class BottleneckRace {
   // If a miniature is much faster than its network, its bounds exclude no limit. One run at the real size then removes
   // all that seem minor. None of them gains more alone, unless they spoil each other, which the miniature would show.
   void test_minor_limits_at_once() {
-    constexpr std::size_t kFewestLimits = 3;
+    constexpr std::size_t kMinLimits = 3;
     std::vector<Suspect*> minor;
     Change all;
     double largest = 0;
@@ -86,8 +86,7 @@ class BottleneckRace {
       all = all + one.limit.relief;
       largest = std::max(largest, one.factor->value);
     }
-    if (minor.size() < kFewestLimits || kLeastGain * comparison_.preview(all).value_or(Preview{0}).gain < largest)
-      return;
+    if (minor.size() < kMinLimits || kLeastGain * comparison_.preview(all).value_or(Preview{0}).gain < largest) return;
     if (const std::optional<SpeedFactor> factor = comparison_.first_factor(all);
         factor && !may_win_on_all_seeds(factor->value))
       for (Suspect* const one : minor) one->most_gain = one->factor->value;

@@ -154,7 +154,7 @@ ProposedChange ReliefSearch::best_part(const Change& change, int depth) {
 }
 
 std::vector<ProposedChange> ReliefSearch::search() {
-  constexpr std::size_t kMostLimits = 3;
+  constexpr std::size_t kMaxLimits = 3;
   std::vector<Change> advisable = limits_;  // Nobody can choose to have no faults.
   std::erase_if(advisable, [](const Change& one) { return one.front().limit() == "faults"; });
   std::vector<ProposedChange> tried = map_together(advisable, [this](const Change& one) { return best_part(one, 2); });
@@ -163,7 +163,7 @@ std::vector<ProposedChange> ReliefSearch::search() {
   double best_gain = 0;
   for (const ProposedChange& change : tried)
     if (change.complete[0].kind() != config::Relief::Kind::one_per_miner) best_gain = std::max(best_gain, change.gain);
-  tried.resize(std::min(tried.size(), kMostLimits));
+  tried.resize(std::min(tried.size(), kMaxLimits));
   std::erase_if(tried, [&](const ProposedChange& one) {
     return one.gain < std::max(kLeastGain, part_of_gain(best_gain, kSecondaryGain));
   });
@@ -171,10 +171,10 @@ std::vector<ProposedChange> ReliefSearch::search() {
       map_together(tried, [this](const ProposedChange& one) { return smallest(one.complete, kLargestPurchase); });
 
   // Limits that hide each other gain only together.
-  constexpr double kLeastCombinedGain = 1.25;
+  constexpr double kMinCombinedGain = 1.25;
   if (best_gain >= kClearGain || advisable.size() < 2) return changes;
   const double gain = comparison_.gain(joined_changes(advisable));
-  if (gain < (changes.empty() ? kLeastCombinedGain : kClearGain * best_gain)) return changes;
+  if (gain < (changes.empty() ? kMinCombinedGain : kClearGain * best_gain)) return changes;
   changes.push_back(
       smallest(Narrowing{comparison_, advisable, part_of_gain(gain, kKeptByFewerFields)}.run(), kLargestPurchase));
   return changes;

@@ -27,7 +27,7 @@ bool adds_nothing_to(const ProposedChange& change, const ProposedChange& earlier
 // Removes the fields that contribute nothing to the gain. The search for few fields may have left some, and others lose
 // their effect when the values become moderate.
 void drop_idle_fields(ProposedChange& change, const Comparison& comparison) {
-  constexpr std::size_t kMostFields = 6;
+  constexpr std::size_t kMaxFields = 6;
   constexpr double kKept = 0.99;
   if (change.gain < kLeastGain) return;
   const double wanted = std::max(kLeastGain, kKept * change.gain);
@@ -44,7 +44,7 @@ void drop_idle_fields(ProposedChange& change, const Comparison& comparison) {
   std::set<std::string_view> limits;
   for (const FieldChange& field : all) limits.insert(field.limit());
   for (const std::string_view limit : limits) try_without([&](const FieldChange& one) { return one.limit() == limit; });
-  if (change.moderate.size() > kMostFields) return;
+  if (change.moderate.size() > kMaxFields) return;
   for (const FieldChange& field : all) try_without([&](const FieldChange& one) { return one.path == field.path; });
 }
 
