@@ -15,9 +15,9 @@ namespace {
 // Evenly spaced rows among those that have this weight.
 std::vector<std::size_t> some_rows_of_weight(const learning::LabelledRows& rows, std::span<const double> weights,
                                              double weight) {
-  constexpr std::size_t kMostSampled = 128;
+  constexpr std::size_t kMaxSampled = 128;
   const auto has_weight = [&](std::uint32_t label) { return weights[label] == weight; };
-  const std::size_t step = 1 + static_cast<std::size_t>(std::ranges::count_if(rows.labels, has_weight)) / kMostSampled;
+  const std::size_t step = 1 + static_cast<std::size_t>(std::ranges::count_if(rows.labels, has_weight)) / kMaxSampled;
   std::vector<std::size_t> sample;
   for (std::size_t row = 0, seen = 0; row < rows.size(); ++row)
     if (has_weight(rows.labels[row]) && seen++ % step == 0) sample.push_back(row);

@@ -12,13 +12,14 @@
 namespace stakemine::tasks {
 namespace {
 
-constexpr double kMostKnownLosses = 1 << 21;
+constexpr double kMaxKnownLosses = 1 << 21;
 
 }  // namespace
 
 KnownLosses::KnownLosses(double most_bytes)
-    : slots_(std::bit_floor(static_cast<std::size_t>(
-          std::clamp(most_bytes / static_cast<double>(sizeof(Slot)), 1.0, kMostKnownLosses)))) {}
+    : slots_(std::bit_floor(
+          static_cast<std::size_t>(std::clamp(most_bytes / static_cast<double>(sizeof(Slot)), 1.0, kMaxKnownLosses)))) {
+}
 
 std::optional<std::uint64_t> KnownLosses::key_of(const config::Choice<learning::Model>& model) {
   if (!model.info().is_built_in) return std::nullopt;

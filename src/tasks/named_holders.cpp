@@ -35,8 +35,8 @@ std::string short_holder_name(std::string_view name) {
 
 // Such as " mercy general ". It is empty if the name is too short to be looked for in others.
 std::string spaced_holder_words(std::string_view name) {
-  constexpr std::size_t kLeastLetters = 3;
-  if (short_holder_name(name).size() < kLeastLetters) return {};
+  constexpr std::size_t kMinLetters = 3;
+  if (short_holder_name(name).size() < kMinLetters) return {};
   std::string words = " ";
   for (const std::string& word : config::words_of_name(name)) words += config::name_key(word) + " ";
   return words;
@@ -106,13 +106,13 @@ class HolderMatching {
 
   // Pairs "mercy" with "Mercy General", unless one of the two fits another name too.
   void match_words() {
-    constexpr std::size_t kMostPairs = 1'000'000;
+    constexpr std::size_t kMaxPairs = 1'000'000;
     std::map<std::uint32_t, std::string> values, names;
     for (std::uint32_t i = 0; i < values_.size(); ++i) {
       if (is_open(i)) values[i] = spaced_holder_words(values_[i]);
       if (value_of_[i] == kNoHolder && is_named(i)) names[i] = spaced_holder_words(name_of(i));
     }
-    if (values.size() * names.size() > kMostPairs) return;
+    if (values.size() * names.size() > kMaxPairs) return;
     const auto has = [](const std::string& whole, const std::string& part) {
       return !part.empty() && whole.find(part) != std::string::npos;
     };

@@ -13,8 +13,8 @@ namespace stakemine::tasks {
 
 /// 128 MiB, and at most a sixteenth of the limit: a map of small numbers needs many times its serialised size.
 [[nodiscard]] inline std::uint64_t held_bytes_within(std::optional<double> limit_bytes) {
-  constexpr std::uint64_t kMostBytes = 128 << 20;
-  return limit_bytes ? std::min(kMostBytes, byte_count(*limit_bytes / 16)) : kMostBytes;
+  constexpr std::uint64_t kMaxBytes = 128 << 20;
+  return limit_bytes ? std::min(kMaxBytes, byte_count(*limit_bytes / 16)) : kMaxBytes;
 }
 
 /// Also respects the free memory of this process. That differs between ranks, which need equal budgets.

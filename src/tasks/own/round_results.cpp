@@ -97,10 +97,10 @@ std::optional<Fingerprint> RoundResults::known(protocol::ShardRange shards) cons
 
 // The first batch of a run is small, because the size of a result is not known yet.
 std::span<const MinerShards> RoundResults::next_batch(std::span<const MinerShards>& rest) const {
-  constexpr std::uint64_t kLeast = 16, kMost = 4096, kBatchesHeld = 4;
+  constexpr std::uint64_t kMin = 16, kMax = 4096, kBatchesHeld = 4;
   const std::scoped_lock lock{mutex_};
   const std::uint64_t fitting = largest_bytes_ == 0 ? 0 : setup_.most_held_bytes / kBatchesHeld / largest_bytes_;
-  const auto batch = rest.first(std::min<std::size_t>(rest.size(), std::clamp(fitting, kLeast, kMost)));
+  const auto batch = rest.first(std::min<std::size_t>(rest.size(), std::clamp(fitting, kMin, kMax)));
   rest = rest.subspan(batch.size());
   return batch;
 }

@@ -145,7 +145,7 @@ void call_start(const OwnWorkTask::Options& task, ShardCode& code, OptionReader&
 }  // namespace
 
 StartedWork start_work(const OwnWorkTask::Options& task, std::uint64_t seed, const std::string& file) {
-  constexpr std::uint64_t kMostShards = std::uint64_t{1} << 53;  // Metrics count them in doubles.
+  constexpr std::uint64_t kMaxShards = std::uint64_t{1} << 53;  // Metrics count them in doubles.
   const std::string place = file.empty() ? "/task" : file + ": /task";
   if (task.code == nullptr)
     throw UserError(place + ": \"own\" is your own computation; run this config with the program that contains it");
@@ -157,7 +157,7 @@ StartedWork start_work(const OwnWorkTask::Options& task, std::uint64_t seed, con
   call_start(task, *work.code, options);
   work.options = options.finish(work.code->name());
   const std::uint64_t shards = work.code->shards();
-  if (shards == 0 || shards > kMostShards)
+  if (shards == 0 || shards > kMaxShards)
     throw UserError(fmt::format("{}: {} has {} shards; expected 1 to 2^53, so check that it has found its data", place,
                                 work.code->name(), shards));
   if (!task.costs) return work;

@@ -43,7 +43,7 @@ void check_costs(const WorkCosts& costs, const config::ReportError& report_error
   if (!rises(costs.result_sizes, &ResultSize::shards))
     report_error("result_sizes", "expected at least one, ascending by their shards");
   if (costs.state_bytes.empty()) report_error("state_bytes", "expected at least one number");
-  if (costs.segments_s.empty() || costs.segments_s.size() > std::min(costs.shards, WorkCosts::kMostSegments))
+  if (costs.segments_s.empty() || costs.segments_s.size() > std::min(costs.shards, WorkCosts::kMaxSegments))
     report_error("segments_s", "expected 1 to 1,024 numbers, and not more than shards");
   if (!costs.options.is_object()) report_error("options", "expected an object");
 }

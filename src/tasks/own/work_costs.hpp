@@ -36,7 +36,7 @@ struct MeasuredDivision {
 
 /// All times are seconds on one core of the machine that has measured them.
 struct WorkCosts {
-  static constexpr std::uint64_t kMostSegments = 1024;
+  static constexpr std::uint64_t kMaxSegments = 1024;
 
   std::string work;
   config::Value options;  ///< all that the work has read, by name

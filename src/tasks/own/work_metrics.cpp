@@ -49,12 +49,12 @@ std::vector<WorkMetric> metrics_of(const ShardCode& code, Round round) {
 }
 
 void MetricTable::add(Round round, const std::vector<WorkMetric>& metrics) {
-  constexpr std::size_t kMostMetrics = 1000;
+  constexpr std::size_t kMaxMetrics = 1000;
   std::vector<std::optional<double>> row;
   for (const WorkMetric& metric : metrics) {
     const auto column = static_cast<std::size_t>(std::ranges::find(names_, metric.name) - names_.begin());
-    if (column == kMostMetrics)
-      throw WorkFault{fmt::format("your `on_work_round` has set more than {} different metrics", kMostMetrics)};
+    if (column == kMaxMetrics)
+      throw WorkFault{fmt::format("your `on_work_round` has set more than {} different metrics", kMaxMetrics)};
     if (column == names_.size()) names_.push_back(metric.name);
     row.resize(names_.size());
     row[column] = metric.last;

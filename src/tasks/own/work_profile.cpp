@@ -91,7 +91,7 @@ class Profiler {
 
  private:
   static constexpr std::uint64_t kUsualRanges = 64;
-  static constexpr double kLeastNotable_s = 1e-3, kNotableFactor = 1.5;
+  static constexpr double kMinNotable_s = 1e-3, kNotableFactor = 1.5;
 
   ShardResult compute(protocol::ShardRange range, ProfilePass& into) const {
     interruption_point();
@@ -114,10 +114,10 @@ class Profiler {
 
   // Two calls of one shard each take one fixed time more than one call of both.
   void measure_call() {
-    constexpr std::uint64_t kLeastProbes = 3, kMostProbes = 15, kShardsPerProbe = 16;
+    constexpr std::uint64_t kMinProbes = 3, kMaxProbes = 15, kShardsPerProbe = 16;
     if (costs_.shards < 2) return;
     progress_("the fixed time of a call");
-    const std::uint64_t probes = std::clamp(costs_.shards / kShardsPerProbe, kLeastProbes, kMostProbes);
+    const std::uint64_t probes = std::clamp(costs_.shards / kShardsPerProbe, kMinProbes, kMaxProbes);
     std::vector<double> fixed_s, bytes;
     for (std::uint64_t probe = 0; probe < probes; ++probe) {
       const std::uint64_t first = (costs_.shards - 1) * (2 * probe + 1) / (2 * probes);
@@ -133,11 +133,11 @@ class Profiler {
 
   // As many as are possible without much time for calls and merges.
   [[nodiscard]] std::uint64_t finest_ranges(const ProfilePass& usual) const {
-    constexpr double kMostOverhead = 4;
+    constexpr double kMaxOverhead = 4;
     const auto calls = static_cast<double>(usual.ranges_s.size());
     const double each_s = costs_.call_s + usual.merge_s / calls, shards_s = usual.compute_s() - calls * costs_.call_s;
-    std::uint64_t ranges = std::min(WorkCosts::kMostSegments, costs_.shards);
-    while (ranges > kUsualRanges && static_cast<double>(ranges) * each_s > kMostOverhead * shards_s) ranges /= 2;
+    std::uint64_t ranges = std::min(WorkCosts::kMaxSegments, costs_.shards);
+    while (ranges > kUsualRanges && static_cast<double>(ranges) * each_s > kMaxOverhead * shards_s) ranges /= 2;
     return std::max(ranges, kUsualRanges);
   }
 
@@ -200,7 +200,7 @@ class Profiler {
     std::optional<double> most;
     for (const auto& [ranges, passes] : passes_) {
       const double cpu_s = middle_of(passes, &ProfilePass::cpu_s), time_s = middle_of(passes, &ProfilePass::total_s);
-      if (cpu_s > kNotableCores * time_s + kLeastNotable_s) most = std::max(most.value_or(0), cpu_s / time_s);
+      if (cpu_s > kNotableCores * time_s + kMinNotable_s) most = std::max(most.value_or(0), cpu_s / time_s);
     }
     return most;
   }
@@ -221,7 +221,7 @@ class Profiler {
   }
 
   [[nodiscard]] std::vector<std::string> changes_between(const std::vector<ProfilePass>& passes) const {
-    constexpr double kLeastNotableBytes = 1000, kNotableShare = 0.25;
+    constexpr double kMinNotableBytes = 1000, kNotableShare = 0.25;
     std::vector<std::string> changes;
     const auto compare = [&](const char* what, double least, const auto& value_in) {
       for (std::size_t index = passes.size() - 1; index > 0; --index) {
@@ -231,13 +231,13 @@ class Profiler {
         return;
       }
     };
-    compare("the time in seconds", kLeastNotable_s, [&](std::size_t index) { return passes[index].total_s(); });
-    compare("the size of a result in bytes", kLeastNotableBytes,
+    compare("the time in seconds", kMinNotable_s, [&](std::size_t index) { return passes[index].total_s(); });
+    compare("the size of a result in bytes", kMinNotableBytes,
             [&](std::size_t index) { return passes[index].mean_bytes; });
-    compare("the size of the new state in bytes", kLeastNotableBytes,
+    compare("the size of the new state in bytes", kMinNotableBytes,
             [&](std::size_t index) { return costs_.state_bytes[index + 1]; });
     const double moved = moved_share(passes.front(), passes.back());
-    if (moved > kNotableShare && moved * passes.front().compute_s() > kLeastNotable_s)
+    if (moved > kNotableShare && moved * passes.front().compute_s() > kMinNotable_s)
       changes.push_back(fmt::format("other shards are the slow ones in round {} than in round 1", passes.size()));
     return changes;
   }
