@@ -41,10 +41,10 @@ bool write_unfiltered(int descriptor, std::string_view text) {
 // If mpirun 5 has read only a part of a line, it joins that part to the next text of either stream. So results are
 // written in whole lines, and only when it has read all earlier messages.
 void let_mpirun_read_errors() {
-  constexpr int kMostWaits = 2000;
+  constexpr int kMaxWaits = 2000;
   static const bool kIsRank = std::getenv("OMPI_COMM_WORLD_RANK") != nullptr && ::isatty(STDOUT_FILENO) == 1;
   static int waits = 0;  // They are limited for the whole process, in case nobody reads.
-  for (int unread = 0; kIsRank && waits < kMostWaits; ++waits) {
+  for (int unread = 0; kIsRank && waits < kMaxWaits; ++waits) {
     if (::ioctl(STDERR_FILENO, FIONREAD, &unread) != 0 || unread == 0) return;
     std::this_thread::sleep_for(std::chrono::milliseconds{1});
   }
