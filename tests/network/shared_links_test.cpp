@@ -139,7 +139,7 @@ TEST(LargeBatch, HasInEachBranchTheTimesOfThatBranchAlone) {
 
 TEST_P(SharedLinksOf, SingleFlowsHaveTheTimesOfTheGeneralSolver) {
   for (std::uint64_t seed = 0; seed < 300; ++seed) {
-    RandomFlows random{seed, GetParam(), 2 * kLeastSharedStreams};
+    RandomFlows random{seed, GetParam(), 2 * kMinSharedStreams};
     random.add_flows(120, 1 + seed % 100);
     const auto traffic = random.lane_traffic();
     for (const Flow& flow : random.flows) traffic->add(flow);
@@ -151,7 +151,7 @@ TEST_P(SharedLinksOf, SingleFlowsHaveTheTimesOfTheGeneralSolver) {
 
 TEST_P(SharedLinksOf, StepsCheckpointsAndRewindsChangeNoBit) {
   for (std::uint64_t seed = 0; seed < 20; ++seed) {
-    RandomFlows random{seed, GetParam(), 2 * kLeastSharedStreams};
+    RandomFlows random{seed, GetParam(), 2 * kMinSharedStreams};
     random.add_flows(120, 60);
     auto traffic = random.lane_traffic();
     for (const Flow& flow : random.flows) traffic->add(flow);

@@ -179,11 +179,11 @@ struct Roots {
   }
 
   [[nodiscard]] double wait(ShardRange range) const {
-    constexpr int kMostPauses = 2000;
+    constexpr int kMaxPauses = 2000;
     *begun += range.count;
     if (kind == "waiting") std::this_thread::sleep_for(range.count * std::chrono::milliseconds{50});
     for (int pause = 0; kind == "meeting" && *begun != count; ++pause) {
-      if (pause == kMostPauses) throw std::runtime_error(std::to_string(*begun) + " shards have begun");
+      if (pause == kMaxPauses) throw std::runtime_error(std::to_string(*begun) + " shards have begun");
       std::this_thread::sleep_for(std::chrono::milliseconds{10});
     }
     return 1;

@@ -57,7 +57,7 @@ class RandomAnswers : public testing::Test {
   }
 
   void find_planted(std::uint64_t networks) {
-    constexpr double kLeastShare = 0.7;
+    constexpr double kMinShare = 0.7;
     double least_share = 1;
     for (std::uint64_t number = 0; networks > 0; ++number) {
       const Json drawn = draw(2, number);
@@ -73,9 +73,9 @@ class RandomAnswers : public testing::Test {
       for (const Json& entry : advice) most = std::max(most, entry.value("times_as_fast", 1.0));
       const double share = most / planted->gain;
       least_share = std::min(least_share, share);
-      EXPECT_GE(share, kLeastShare) << "case " << number << ": lifting " << planted->field << " gains " << planted->gain
-                                    << "; advice: " << advice.dump() << "\n"
-                                    << planted->config.dump();
+      EXPECT_GE(share, kMinShare) << "case " << number << ": lifting " << planted->field << " gains " << planted->gain
+                                  << "; advice: " << advice.dump() << "\n"
+                                  << planted->config.dump();
     }
     fmt::print("[figure] least share of the planted gain: {:.2f}\n", least_share);
   }
@@ -153,7 +153,7 @@ class RandomAnswers : public testing::Test {
   // Slows down a random field of the config in the folder "run", so that the same work takes much longer.
   [[nodiscard]] std::optional<Planted> plant(std::uint64_t number) const {
     constexpr int kAttempts = 4;
-    constexpr double kLeastGain = 3;
+    constexpr double kMinGain = 3;
     const Json healthy = read_json(path("run") / "summary.json");
     if (healthy.value("speed_up", 0.0) <= 0 || !learns_or_needs_not(healthy)) return std::nullopt;
     Json resolved = read_json(path("run") / "config.json");
@@ -176,7 +176,7 @@ class RandomAnswers : public testing::Test {
       const double gain = slow.at("virtual_time_s").get<double>() / healthy.at("virtual_time_s").get<double>();
       if (slow.value("useful_shards", 0.0) == 0) {
         expect_no_factor(config);
-      } else if (gain >= kLeastGain && learns_or_needs_not(slow) && slow.at("work") == healthy.at("work") &&
+      } else if (gain >= kMinGain && learns_or_needs_not(slow) && slow.at("work") == healthy.at("work") &&
                  slow.at("metrics").at("results") == healthy.at("metrics").at("results")) {
         Json bought = config;
         bought[field] = slower(resolved[field], factor / 10).value_or(0);

@@ -121,7 +121,7 @@ TEST(RealThreads, FewMinersComputeOnSeveralThreads) {
 
 // The first message takes a day. The few events before it cannot explain so many signs of life in a row.
 TEST(RealThreads, ARoundThatWaitsForItsTimersIsNotStuck) {
-  constexpr int kSigns = 100, kMostLooks = 100'000;
+  constexpr int kSigns = 100, kMaxLooks = 100'000;
   result_of = [](MinerIndex, Round) { return 1.0; };
   experiment::ExperimentConfig network = scripted_network(R"({"message_time": "1 d"})");
   network.rounds = 1;
@@ -134,7 +134,7 @@ TEST(RealThreads, ARoundThatWaitsForItsTimersIsNotStuck) {
   const std::jthread running{
       [&](const std::stop_token& stop) { trials.run(trials.variation(0), {.stop = stop}, 1, cell); }};
   int signs = 0;
-  for (int look = 0; look < kMostLooks && signs < kSigns; ++look) {
+  for (int look = 0; look < kMaxLooks && signs < kSigns; ++look) {
     signs = trials.is_alive() ? signs + 1 : 0;
     std::this_thread::sleep_for(std::chrono::milliseconds{1});
   }

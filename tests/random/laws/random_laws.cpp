@@ -42,11 +42,11 @@ class RandomLaws {
 
  private:
   [[nodiscard]] std::optional<LawRun> draw(std::uint64_t number) {
-    constexpr std::uint64_t kMostDrafts = 100;
-    constexpr int kMostRepairs = 20;
-    for (std::uint64_t draft = 0; draft < kMostDrafts; ++draft) {
+    constexpr std::uint64_t kMaxDrafts = 100;
+    constexpr int kMaxRepairs = 20;
+    for (std::uint64_t draft = 0; draft < kMaxDrafts; ++draft) {
       RandomConfig config{schema_, options_.seed, number, draft};
-      for (int repair = 0; repair <= kMostRepairs; ++repair) {
+      for (int repair = 0; repair <= kMaxRepairs; ++repair) {
         const Outcome outcome = runner_.try_run("base", config.json());
         if (outcome.status == 0) return runner_.result("base");
         if (!is_legal_end(outcome)) {
