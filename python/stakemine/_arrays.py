@@ -12,7 +12,7 @@ from ._errors import ConfigError
 if TYPE_CHECKING:
     from numpy.typing import NDArray
 
-_MOST_CLASSES = 2**20
+_MAX_CLASSES = 2**20
 _EXACT_INTEGERS = {"float32": 2**24, "float64": 2**53}
 
 
@@ -100,12 +100,12 @@ def _from_pandas(values: Any) -> NDArray[Any]:
         return array
     columns = [values] if values.ndim == 1 else [column for _, column in values.items()]
     types = [getattr(column.dtype, "categories", column).dtype for column in columns]
-    if not all(one.kind in "fiub" for one in types):
+    if not all(dtype.kind in "fiub" for dtype in types):
         return array
     if values.isna().to_numpy().any():
         return numpy.asarray(values.to_numpy(dtype=float, na_value=numpy.nan))
     return array.astype(
-        numpy.result_type(*(getattr(one, "numpy_dtype", getattr(one, "subtype", one)) for one in types))
+        numpy.result_type(*(getattr(dtype, "numpy_dtype", getattr(dtype, "subtype", dtype)) for dtype in types))
     )
 
 
@@ -184,8 +184,8 @@ def _class_count(labels: list[NDArray[Any]]) -> int:
             "expected one whole number for each row, or a model that predicts numbers"
         )
     low, high = min(int(y.min()) for y in labels), max(int(y.max()) for y in labels)
-    if low < 0 or high >= _MOST_CLASSES:
-        _refuse(f"y has the class {low if low < 0 else high}; expected indices from 0 to {_MOST_CLASSES - 1}")
+    if low < 0 or high >= _MAX_CLASSES:
+        _refuse(f"y has the class {low if low < 0 else high}; expected indices from 0 to {_MAX_CLASSES - 1}")
     return max(2, high + 1)
 
 

@@ -42,8 +42,8 @@ def runnable(config: dict[str, Any], folder: pathlib.Path | None, objects: OwnOb
         return objects.rules.get((family_at(pointer) or "", value), value) if value.endswith("(Python)") else value
 
     made: dict[str, Any] = restored(config, "")
-    for pointer, own in objects.of_task.items():
-        _put(made, pointer, own)
+    for pointer, given in objects.of_task.items():
+        _put(made, pointer, given)
     return made
 
 

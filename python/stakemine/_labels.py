@@ -47,16 +47,16 @@ def _is_plain(value: Any) -> bool:
 def _short_labels(values: Sequence[Any]) -> list[str]:
     """The types of each value, and only if these repeat, the options in which such values differ."""
     leaves = [dict(_leaves(value, ())) for value in values]
-    names = [" + ".join(text for path, text in own.items() if _is_name(path)) for own in leaves]
+    names = [" + ".join(text for path, text in parts.items() if _is_name(path)) for parts in leaves]
     labels = []
-    for value, own, name in zip(values, leaves, names):
+    for value, parts, name in zip(values, leaves, names):
         alike = [other for other, its_name in zip(leaves, names) if its_name == name]
         options = [
             f"{next(key for key in reversed(path) if isinstance(key, str))} {text}"
-            for path, text in own.items()
+            for path, text in parts.items()
             if not _is_name(path) and (any(other.get(path) != text for other in alike) or not name and len(alike) == 1)
         ]
-        label = ", ".join(filter(None, (name, *options))) or ("none" if not own else "base")
+        label = ", ".join(filter(None, (name, *options))) or ("none" if not parts else "base")
         labels.append(label if _is_plain(value) or len(label) <= _LONGEST else f"{label[: _LONGEST - 1]}…")
     return labels
 
@@ -87,7 +87,9 @@ def _leaves(value: Any, path: tuple[Any, ...]) -> Iterator[tuple[tuple[Any, ...]
             from ._state.memory import given_attributes
 
             attributes = {} if hasattr(named, "__name__") else given_attributes(value)
-            yield from _leaves({key: one for key, one in attributes.items() if key[0] != "_" and _is_plain(one)}, path)
+            yield from _leaves(
+                {key: item for key, item in attributes.items() if key[0] != "_" and _is_plain(item)}, path
+            )
 
 
 def _numbered(labels: list[str]) -> list[str]:

@@ -88,7 +88,9 @@ def main(arguments: Sequence[str] | None = None) -> NoReturn:
     words = [sys.argv[0], *(sys.argv[1:] if arguments is None else arguments)]
     script = os.path.abspath(sys.argv[0])
     functions = Reach(rule.code for rule in added_rules.values()).functions
-    files = {one.__globals__.get("__name__"): os.path.abspath(one.__code__.co_filename) for one in functions}
+    files = {
+        function.__globals__.get("__name__"): os.path.abspath(function.__code__.co_filename) for function in functions
+    }
     scripts = {"your script": script} | {f"your module {key}": file for key, file in files.items() if file != script}
     prefixes = list(pathlib.Path(_core.__file__).parents)[:5]  # One is that of the wheel, the build or the installation.
     folders = [prefix / below / "stakemine" for prefix in prefixes for below in ("lib", "lib64", "tools")]
@@ -139,7 +141,7 @@ class Rules:
         if isinstance(value, Mapping):
             named = {key: self.with_names(item, f"{pointer}/{key}") for key, item in value.items()}
             if "pointer" in value and isinstance(named.get("values"), list):  # It is an axis.
-                named["values"] = [self.with_names(one, f"{pointer}{value['pointer']}") for one in named["values"]]
+                named["values"] = [self.with_names(item, f"{pointer}{value['pointer']}") for item in named["values"]]
             return named
         if isinstance(value, (list, tuple)):
             return [self.with_names(item, f"{pointer}/{index}") for index, item in enumerate(value)]
@@ -157,7 +159,7 @@ class Rules:
         if added_rules and os.path.isfile(file):
             texts = (*texts, pathlib.Path(file).read_text(errors="replace"))
         named = (rule for rule in added_rules.values() if any(f'"{rule.name}"' in text for text in texts))
-        return {**(parts if self.unnamed else {}), **{f"the {one.family} {one.name}": one.code for one in named}}
+        return {**(parts if self.unnamed else {}), **{f"the {rule.family} {rule.name}": rule.code for rule in named}}
 
     def _name(self, family: str, code: Any, pointer: str) -> str:
         from ._rule import Rule

@@ -33,7 +33,7 @@ class TaskCode:
         self.hashes: list[str] = []  # as in `_resuming.py`
         self.stored_hashes: list[str] | None = None  # in the checkpoint from which the run has continued
         self._key = 0
-        self._own: Miners | None = None  # of the run itself
+        self._of_run: Miners | None = None  # not of a baseline
         self._has_baselines = False
 
     def use_workers(self, workers: Workers) -> None:
@@ -45,19 +45,19 @@ class TaskCode:
 
     def count_run(self, miners: Miners) -> None:
         """The run itself comes before its baselines."""
-        self._own = self._own or miners
-        self._has_baselines |= miners is not self._own
+        self._of_run = self._of_run or miners
+        self._has_baselines |= miners is not self._of_run
 
     def finish(self, parameters: NDArray[Any], rounds: int) -> None:
         """The last model that the user's code sees is the run's own. That of a baseline may have no noise."""
-        own, self._own = self._own, None
-        if own is None:
+        miners, self._of_run = self._of_run, None
+        if miners is None:
             return
         if self._has_baselines and len(parameters):
             if self.workers is not None:
                 self.workers.outlive_the_run()
-            own.show_again(parameters.copy(), rounds)
-        own.leave_to_user()
+            miners.show_again(parameters.copy(), rounds)
+        miners.leave_to_user()
 
     def samples_clients(self) -> bool:
         """Whether the task wants only some miners in a round, and clients_among() exists."""

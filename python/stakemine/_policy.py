@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     Numbers = numpy.typing.NDArray[numpy.float64]
 
 _OUTCOMES = ("counted", "not_needed", "late", "down", "lost", "rejected")
-_MOST_SHARDS = 2**62
+_MAX_SHARDS = 2**62
 
 
 class Ended(types.SimpleNamespace):
@@ -64,7 +64,7 @@ class Session(_session.Session):
         self.state = known.state
         try:
             if shards == int(shards):
-                return max(-_MOST_SHARDS, min(int(shards), _MOST_SHARDS))
+                return max(-_MAX_SHARDS, min(int(shards), _MAX_SHARDS))
         except (TypeError, ValueError, OverflowError):
             pass
         raise ValueError(f"chunk() returned {shards!r} for miner {known.miner}; expected a whole number of shards")

@@ -159,7 +159,9 @@ class Sweep(Study):
         """Returns a function that reads the values of the axes at the beginning of a row."""
         axes = self._document("sweep.json").get("axes", [])
         texts = [{value for value in axis.get("values", ()) if isinstance(value, str)} for axis in axes]
-        return lambda row: {name: label if label in own else _value(label) for name, label, own in zip(names, row, texts)}
+        return lambda row: {
+            name: label if label in strings else _value(label) for name, label, strings in zip(names, row, texts)
+        }
 
     def _rows(self) -> list[tuple[dict[str, Any], dict[str, Any], dict[str, float]]]:
         """For each run its cell, what tells it from the others in that cell, and its metrics."""
@@ -241,7 +243,9 @@ class Scale(Study):
         }
 
     def _values(self, topic: str) -> dict[str, Any] | None:
-        return next((one["values"] for one in self.findings if one["topic"] == topic and "values" in one), None)
+        return next(
+            (finding["values"] for finding in self.findings if finding["topic"] == topic and "values" in finding), None
+        )
 
     @functools.cached_property
     def config(self) -> dict[str, Any]:

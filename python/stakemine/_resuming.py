@@ -20,7 +20,7 @@ from ._state.code_hash import VERSION
 
 _HashesByVersion = Callable[[int], dict[str, str]]
 
-_MOST_NAMED = 3
+_MAX_NAMED = 3
 _PRESENT = "your "  # The names of code that may not have been used begin with it.
 _MIXED = "changed"  # It replaces a hash once the folder may have results of several versions of that part.
 
@@ -80,7 +80,9 @@ def _by_name(lines: Sequence[str]) -> dict[str, str]:
 
 def _upgraded(lines: list[str] | None, now: Mapping[str, str], old: _HashesByVersion) -> list[str] | None:
     """Gives each part its current hash if it is unchanged by the stored version, whose hashes `old` computes."""
-    version = next((one for one in range(2, VERSION + 1) for line in lines or () if line.startswith(f"{one}:")), 1)
+    version = next(
+        (number for number in range(2, VERSION + 1) for line in lines or () if line.startswith(f"{number}:")), 1
+    )
     if lines is None or version == VERSION:
         return lines
     stored, by_old_hash = _by_name(lines), old(version)
@@ -98,7 +100,7 @@ def _compare(folder: str, lines: Sequence[str] | None, now: Mapping[str, str]) -
     now = {**now, **{name: stored[name] for name in stored if name.startswith(_PRESENT) and name not in now}}
     names = [name for name in {**now, **stored} if name in stored or not name.startswith(_PRESENT)]
     changed = [name for name in names if now.get(name) not in (stored.get(name), left.get(name))]
-    named = ", ".join(changed[:_MOST_NAMED]) + (" and more" if len(changed) > _MOST_NAMED else "")
+    named = ", ".join(changed[:_MAX_NAMED]) + (" and more" if len(changed) > _MAX_NAMED else "")
     problem = f"what is stored was computed before a change of {named}" if changed else ""
     return [f"{digest} {name}" for name, digest in (now | dict.fromkeys(changed, _MIXED)).items()], problem
 

@@ -21,7 +21,7 @@ from ._state.memory import Memory, given_attributes, given_items, logs_of
 _KEYS_OF_SECTION = {"aggregation": _core.aggregation_keys, "behavior": ["type", "knowledge"]}
 _SHARED_KEYS = ("byzantine_share", "byzantine_weight")  # The section and the rule both get what the user has written.
 _NO_DEFAULT = inspect.Parameter.empty
-_MOST_ITEMS = 100  # A longer list counts as data.
+_MAX_ITEMS = 100  # A longer list counts as data.
 
 
 class Option(NamedTuple):
@@ -63,10 +63,10 @@ class Rule:
         self.summary = (str(documented.__doc__ or "").strip() or "Your rule in Python.").splitlines()[0]
         self._is_object = not hasattr(code, "__name__") and not isinstance(code, functools.partial)
         self._parameters = _parameters_of(type(code) if self._is_object else code)
-        self._defaults = {one.name: one.default for one in self._parameters}
+        self._defaults = {parameter.name: parameter.default for parameter in self._parameters}
         if self._is_object:
             held = given_attributes(code)
-            self._defaults = {key: held[one] for key in self._defaults for one in (f"_{key}", key) if one in held}
+            self._defaults = {key: held[name] for key in self._defaults for name in (f"_{key}", key) if name in held}
         self.options = list(self._find_options())
 
     def as_it_is_now(self) -> Rule:
@@ -74,7 +74,7 @@ class Rule:
         may_change = self._is_object or any(option.kind == "list" for option in self.options)
         return Rule(self.family, self.name, self.code) if may_change else self
 
-    def begin(self, given: str, place: str, rules: Any) -> _session.Session | _session.MinerSessions:
+    def begin(self, given: str, pointer: str, rules: Any) -> _session.Session | _session.MinerSessions:
         """Starts a run. `given` has the options of the config, as JSON."""
         values = json.loads(given)
         is_class, memory = isinstance(self.code, type), rules.memory
@@ -86,13 +86,13 @@ class Rule:
                     changed[option.name] = option.argument(values[option.name])
             elif option.default is not None and (option.name in values or (self.family, option.name) in rules.nulls):
                 problem = f"null stands for the default of `{option.name}`, {option.default!r}"
-                memory.warn(place, f"{problem}; to pass None, make it the default, as functools.partial does")
+                memory.warn(pointer, f"{problem}; to pass None, make it the default, as functools.partial does")
         kind = _policy.Session if self.family == "policy" else _session.Session
-        make = functools.partial(self._with_options, changed, place, memory)
+        make = functools.partial(self._with_options, changed, pointer, memory)
         logs = logs_of(self.code) if is_class else frozenset()
 
         def session() -> _session.Session:
-            return kind(make, place, memory, is_ours=is_class, may_draw=id(self) in memory.drawing, logs=logs)
+            return kind(make, pointer, memory, is_ours=is_class, may_draw=id(self) in memory.drawing, logs=logs)
 
         return _session.MinerSessions(session) if is_class and self.family == "behavior" else session()
 
@@ -102,51 +102,56 @@ class Rule:
             work()
         except (Exception, SystemExit) as error:
             frames = reversed(list(traceback.walk_tb(error.__traceback__)))
-            files = ((one.f_code.co_filename, at) for one, at in frames if one.f_globals.get("__package__") != __package__)
+            files = (
+                (frame.f_code.co_filename, at)
+                for frame, at in frames
+                if frame.f_globals.get("__package__") != __package__
+            )
             line = next((f" ({file}:{at})" for file, at in files if source.is_own_file(file)), "")
             return f'your {self.family} "{self.name}" failed: {type(error).__name__}: {error}{line}'
         return None
 
     def _find_options(self) -> Iterator[Option]:
         taken = _KEYS_OF_SECTION.get(self.family, ["type"])
-        for one in self._parameters:
-            if one.name not in self._defaults or one.name.startswith("_"):
+        for parameter in self._parameters:
+            if parameter.name not in self._defaults or parameter.name.startswith("_"):
                 continue
-            default = self._defaults[one.name]
+            default = self._defaults[parameter.name]
             default = given_items(default) if type(default) is list else default
-            if one.name in taken:
-                if one.name in _SHARED_KEYS:
-                    yield Option(one.name, "shared", default)
-            elif kind := _kind_of(one.annotation, default):
-                yield Option(one.name, kind, default)
+            if parameter.name in taken:
+                if parameter.name in _SHARED_KEYS:
+                    yield Option(parameter.name, "shared", default)
+            elif kind := _kind_of(parameter.annotation, default):
+                yield Option(parameter.name, kind, default)
 
-    def _with_options(self, changed: Mapping[str, Any], place: str, memory: Memory) -> Any:
+    def _with_options(self, changed: Mapping[str, Any], pointer: str, memory: Memory) -> Any:
         changed = copy.deepcopy(changed)  # Each object gets lists of its own.
         if isinstance(self.code, type):
             made = self.code(**changed)
-            memory.doubt_generators(place, made)
+            memory.doubt_generators(pointer, made)
             return made
         if not changed:
             return self.code
         if not self._is_object:
             return functools.partial(self.code, **changed)
-        if lacking := [one.name for one in self._parameters if one.name not in self._defaults]:
+        if lacking := [parameter.name for parameter in self._parameters if parameter.name not in self._defaults]:
             problem = f"cannot be constructed with other options, because it has no attribute `{lacking[0]}`"
-            raise ConfigError([f"{place}: the object {problem}; register its class with stakemine.add_member"])
-        return _varying.with_options(self.code, self._defaults, changed, functools.partial(memory.warn, place))
+            raise ConfigError([f"{pointer}: the object {problem}; register its class with stakemine.add_member"])
+        return _varying.with_options(self.code, self._defaults, changed, functools.partial(memory.warn, pointer))
 
 
 def _parameters_of(code: Any) -> list[inspect.Parameter]:
     """Those that can be given by name, without the first one of a function."""
     try:
         found = list(inspect.signature(code, follow_wrapped=False).parameters.values())
-        if any(one.kind is one.VAR_KEYWORD for one in found):  # A decorator passes them on, or fills in some.
+        if any(parameter.kind is parameter.VAR_KEYWORD for parameter in found):
+            # A decorator passes them on, or fills in some.
             inner = list(inspect.signature(code).parameters.values())
-            found = inner[:1] + [one for one in inner[1:] if one.default is not _NO_DEFAULT or one in found]
+            found = inner[:1] + [option for option in inner[1:] if option.default is not _NO_DEFAULT or option in found]
     except (TypeError, ValueError):  # Some compiled functions have no signature.
         return []
     named = (inspect.Parameter.POSITIONAL_OR_KEYWORD, inspect.Parameter.KEYWORD_ONLY)
-    return [one for one in found[0 if isinstance(code, type) else 1 :] if one.kind in named]
+    return [option for option in found[0 if isinstance(code, type) else 1 :] if option.kind in named]
 
 
 def _kind_of(annotation: Any, default: Any) -> str | None:
@@ -170,4 +175,4 @@ def _is_plain_list(value: Any, depth: int) -> bool:
             return bool(abs(item) < 2**52)
         return item is None or type(item) is str and item.isprintable() or _is_plain_list(item, depth - 1)
 
-    return depth > 0 and type(value) in (list, tuple) and len(value) <= _MOST_ITEMS and all(map(is_plain, value))
+    return depth > 0 and type(value) in (list, tuple) and len(value) <= _MAX_ITEMS and all(map(is_plain, value))

@@ -13,7 +13,7 @@ from typing import Any
 
 from . import _generators
 from ._state.memory import Memory, owner_of
-from ._state.places import Missing, Place
+from ._state.places import Missing, Store
 from ._state.snapshot import loads_with
 
 _CODE = (types.ModuleType, types.FunctionType, types.MethodType, types.BuiltinMethodType)
@@ -23,11 +23,11 @@ _ANY_SEED = types.SimpleNamespace(_key=(0, 0))
 
 class Session:
     def __init__(
-        self, make: Callable[[], Any], place: str, memory: Memory, *, is_ours: bool, may_draw: bool,
+        self, make: Callable[[], Any], pointer: str, memory: Memory, *, is_ours: bool, may_draw: bool,
         logs: frozenset[str] = frozenset(),
     ) -> None:
         """`make` returns the rule's function or object, with the options of this run. It only appends to `logs`."""
-        self._make, self._place, self._memory, self._logs = make, place, memory, logs
+        self._make, self._pointer, self._memory, self._logs = make, pointer, memory, logs
         self.state: Any = None  # of a policy; the compiled half has that of other rules
         self._code: Any = None
         self._owner: Any = None
@@ -56,7 +56,7 @@ class Session:
                 _generators.seed((given._key[0] + number * _ODD_STEP) % 2**64)
                 return function(given)
         except Exception as error:
-            for warning in self._memory.first_warnings.get(self._place, ()) if hasattr(error, "add_note") else ():
+            for warning in self._memory.first_warnings.get(self._pointer, ()) if hasattr(error, "add_note") else ():
                 error.add_note(warning)
             raise
 
@@ -64,7 +64,7 @@ class Session:
         """Each node of a tree and each trial of an attack has its own memory, which `saved` and the result carry."""
         if not self._is_ours:
             if given.round == self._round:
-                self._memory.repeated.add(self._place)
+                self._memory.repeated.add(self._pointer)
             self._round = given.round
             return self(given), b""
         if self._may_draw and not saved:  # Each node makes its own draws, also in a resumed run.
@@ -79,7 +79,7 @@ class Session:
         if self._code is None:  # The constructor has failed.
             return b""
         attributes = self._attributes()
-        lost = {name for name, one in self._functions().items() if one != self._first_functions.get(name)}
+        lost = {name for name, function in self._functions().items() if function != self._first_functions.get(name)}
         if saved := self._pickled((self.state, attributes, sorted(lost))):
             return saved
         kept = {name: value for name, value in attributes.items() if self._pickled(value)}
@@ -92,7 +92,9 @@ class Session:
         self.code(_ANY_SEED)  # The saved attributes replace its draws.
         self.state, kept, lost = loads_with(saved, [self._owner])
         for name in lost:
-            self._memory.note(self._place, f"pickle cannot store the attribute `{name}`, so its changes are not saved")
+            self._memory.note(
+                self._pointer, f"pickle cannot store the attribute `{name}`, so its changes are not saved"
+            )
         now = self._attributes()
         for name in now.keys() - {*kept, *lost} if self._is_ours else ():
             if not isinstance(now[name], _CODE):  # Older checkpoints have no methods.
@@ -106,7 +108,7 @@ class Session:
     def _set(self, name: str, value: Any) -> None:
         """Also works for a frozen object."""
         if name not in _slots_of(self._owner):
-            Place(vars(self._owner)).write(name, value)
+            Store(vars(self._owner)).write(name, value)
         elif value is Missing.VALUE:
             object.__delattr__(self._owner, name)
         else:
@@ -118,7 +120,11 @@ class Session:
 
     def _functions(self) -> dict[str, Any]:
         """The attributes that hold code, other than the object's own methods."""
-        return {name: one for name, one in self._held().items() if isinstance(one, _CODE) and not self._is_method(one)}
+        return {
+            name: value
+            for name, value in self._held().items()
+            if isinstance(value, _CODE) and not self._is_method(value)
+        }
 
     def _is_method(self, code: Any) -> bool:
         is_bound = isinstance(code, types.MethodType) and code.__self__ is self._owner
@@ -173,7 +179,7 @@ class MinerSessions:
             self._common, each = pickle.loads(saved[len(self._PREFIX) :])
         else:
             self._common, each = saved, []
-        self._sessions = {miner: self._restored(own) for miner, own in each}
+        self._sessions = {miner: self._restored(state) for miner, state in each}
 
     def _restored(self, saved: bytes) -> Session:
         session = self._begin()

@@ -21,9 +21,9 @@ if TYPE_CHECKING:
     from ._workers.calls import Workers
 
 PLACE = "/task/work"  # among the functions of a Request
-_MOST_SHARDS = 2**53
+_MAX_SHARDS = 2**53
 _UNUSED = "/task: apply has left `state` unchanged, and what it returns is not used; assign it to `self.state`"
-_MOST_STARTED = 4  # copies of works that a worker keeps
+_MAX_STARTED = 4  # copies of works that a worker keeps
 
 
 def is_work(value: object) -> bool:
@@ -39,7 +39,7 @@ class _Result:
 
 def _shards_of(work: Any) -> int:
     count = work.shards() if callable(work.shards) else work.shards
-    if not hasattr(count, "__index__") or not 1 <= count <= _MOST_SHARDS:
+    if not hasattr(count, "__index__") or not 1 <= count <= _MAX_SHARDS:
         raise ConfigError([f"/task: `shards` is {count!r}; expected a whole number from 1 to 2^53"])
     return operator.index(count)
 
@@ -68,7 +68,8 @@ def _learns_missing(work: Any) -> bool:
     """A second parameter with a default is something else, unless it has the documented name."""
     further = list(inspect.signature(work.apply).parameters.values())[1:2]
     return any(
-        one.kind <= one.POSITIONAL_OR_KEYWORD and (one.name == "missing" or one.default is one.empty) for one in further
+        second.kind <= second.POSITIONAL_OR_KEYWORD and (second.name == "missing" or second.default is second.empty)
+        for second in further
     )
 
 
@@ -89,7 +90,7 @@ def _started_in_worker(work: Any, start: _Start) -> Any:
             return started
     started = _copy_of(work)
     started.on_work_start(WorkStart(start[0], None, start[1]))
-    _started[:] = [(work, start, started), *_started][:_MOST_STARTED]
+    _started[:] = [(work, start, started), *_started][:_MAX_STARTED]
     return started
 
 

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from concurrent.futures import Executor
 
 Job = Callable[[dict[str, Any]], Mapping[str, Any]]
-_MOST_THREADS = 1024
+_MAX_THREADS = 1024
 
 
 def run_job(
@@ -80,8 +80,8 @@ def run_job(
 
 def thread_count(threads: Any) -> int:
     count = whole_number("threads", threads)
-    if count > _MOST_THREADS:
-        raise ConfigError([f"threads: {threads} is not legal; expected 0 to {_MOST_THREADS}"])
+    if count > _MAX_THREADS:
+        raise ConfigError([f"threads: {threads} is not legal; expected 0 to {_MAX_THREADS}"])
     return count
 
 
@@ -150,7 +150,9 @@ def job_of_sweep_file(
             try:
                 return function(given, {**how, "file": str(file), "changes": texts})
             except ConfigError as error:
-                raise ConfigError([re.sub(re.escape(str(file)) + r"(:1)?: ", "", one) for one in error.errors]) from None
+                raise ConfigError(
+                    [re.sub(re.escape(str(file)) + r"(:1)?: ", "", text) for text in error.errors]
+                ) from None
 
     return job, objects
 
@@ -171,11 +173,11 @@ def network_request(config: Config, changes: Mapping[str, Any] | None, **fields:
 
 def _objects_of(request: _config.Request) -> _designs.OwnObjects:
     of_task = {}
-    for place, given in sorted(request.given_functions.items()):
-        if place == _shard_work.PLACE:
+    for pointer, given in sorted(request.given_functions.items()):
+        if pointer == _shard_work.PLACE:
             of_task["/task/type"] = given.work
         else:  # The section of the training has further keys, which must stay.
-            of_task[f"{place}/type" if place == "/task/training" else place] = given
+            of_task[f"{pointer}/type" if pointer == "/task/training" else pointer] = given
     if _learning.DATA in of_task and request.functions[_learning.DATA].holders:
         of_task["/task/placement"] = None  # The arrays say who holds each row.
     return _designs.OwnObjects(of_task, {key: rule.code for key, rule in request.rules.by_name.items()})
@@ -290,7 +292,7 @@ def plan(
     count = None if threads is None else thread_count(threads)
     chosen = metrics_of(metrics)
     may_be_sweep = not isinstance(config, Mapping) or "base" in config
-    if may_be_sweep and all(one is None or isinstance(one, str) for one in (least, most)):
+    if may_be_sweep and all(goal is None or isinstance(goal, str) for goal in (least, most)):
         keys = {"/repetitions": seeds, "/seed": seed, "/set/~1rounds": rounds, "/metrics": chosen.names or None}
         edits = {**(set or {}), **goal_changes(goal_of(require, least, most))}
         edits |= {key: value for key, value in keys.items() if value is not None}

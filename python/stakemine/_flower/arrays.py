@@ -47,7 +47,7 @@ class Layout:
     def __init__(self, given: Any) -> None:
         if not isinstance(given, (Mapping, list, tuple)) or not given:
             refuse("arrays is not legal; expected an ArrayRecord, a state dict or a list with at least one array")
-        named = dict(given) if isinstance(given, Mapping) else {str(index): one for index, one in enumerate(given)}
+        named = dict(given) if isinstance(given, Mapping) else {str(index): array for index, array in enumerate(given)}
         arrays = [_as_array(value) for value in named.values()]
         for name, array in zip(named, arrays):
             if array.dtype.kind not in "fiub" or not numpy.isfinite(array).all():
@@ -102,5 +102,7 @@ class Layout:
         if any(self._tensor_types):
             import torch
 
-            arrays = [torch.from_numpy(one).to(kind) if kind else one for one, kind in zip(arrays, self._tensor_types)]
+            arrays = [
+                torch.from_numpy(array).to(kind) if kind else array for array, kind in zip(arrays, self._tensor_types)
+            ]
         return arrays if self._mapping is None else self._mapping(zip(self.names, arrays))

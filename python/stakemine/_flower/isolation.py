@@ -14,23 +14,23 @@ from collections.abc import Sequence
 from typing import Any
 
 from .. import _generators
-from .._state.places import Place, Values
+from .._state.places import Store, Values
 from .._state.reach import Reach
 from .._state.snapshot import Changes, Snapshot, dumps_with, loads_with
 
-_MOST_NUMBERS = 100_000  # An array that is larger than this and than the model counts as data.
+_MAX_NUMBERS = 100_000  # An array that is larger than this and than the model counts as data.
 
 _active: AppState | None = None
-_left: dict[int, tuple[Place, Values, Values]] = {}  # what finished runs have changed: the values before and after
+_left: dict[int, tuple[Store, Values, Values]] = {}  # what finished runs have changed: the values before and after
 
 
 def _take_back(target: Any) -> None:
     """What the user has changed since the run stays."""
     if found := _left.pop(id(target), None):
-        place, before, after = found
-        changed = place.changes_since(after)
+        store, before, after = found
+        changed = store.changes_since(after)
         for key in (key for key in before if key not in changed):
-            place.write(key, before[key])
+            store.write(key, before[key])
 
 
 def leave() -> None:
@@ -44,7 +44,7 @@ def fresh(roots: Sequence[Any], parameters: int) -> Reach:
     """Takes back the changes of all other runs."""
     with _generators.lock:
         leave()
-        return Reach(roots, max(parameters, _MOST_NUMBERS), _take_back)
+        return Reach(roots, max(parameters, _MAX_NUMBERS), _take_back)
 
 
 class AppState:
@@ -68,11 +68,11 @@ class AppState:
             reach = self.snapshot.reach
             self.snapshot.write(self.changes)
             for index, before in self.snapshot.before(self.changes).items():
-                place = reach.places[index]
-                _left[id(place.target)] = place, before, self.changes[index]
+                store = reach.stores[index]
+                _left[id(store.target)] = store, before, self.changes[index]
                 if index < len(reach.owners):
                     with contextlib.suppress(TypeError):  # Not every object has weak references.
-                        weakref.finalize(reach.owners[index], _left.pop, id(place.target), None)
+                        weakref.finalize(reach.owners[index], _left.pop, id(store.target), None)
 
     def save_attributes(self) -> tuple[list[str], bytes] | None:
         """None if they cannot be pickled. Global variables are left out, since they mostly hold data."""

@@ -34,7 +34,7 @@ def measures_of(metrics: Mapping[str, Any]) -> tuple[dict[str, float], list[str]
     measures: dict[str, float] = {}
     # A name that needs no change has the first choice, and a test comes before a validation.
     names = (name for name, value in metrics.items() if _is_number(value))
-    for name in sorted(names, key=lambda one: (_short(one) != one, not _plain(one).startswith("test_"))):
+    for name in sorted(names, key=lambda name: (_short(name) != name, not _plain(name).startswith("test_"))):
         column = f"test_{_short(name)}"
         measures[f"test_{_plain(name)}" if column in measures else column] = float(metrics[name])
     return measures, [name for name, value in metrics.items() if not _is_number(value)]

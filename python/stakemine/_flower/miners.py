@@ -264,7 +264,10 @@ class FlowerMiners(Miners):
             settings = task.evaluate_config or option_of(task.strategy, "on_evaluate_config_fn")
             configs = dict.fromkeys(range(self._miners), self._config("evaluate", settings, number))
         keys, chosen = _generators.keys_from(key, self._miners), sorted(configs)
-        asked = [self._instruction(number, one, configs[one], self.states.get(one, b""), keys[one]) for one in chosen]
+        asked = [
+            self._instruction(number, miner, configs[miner], self.states.get(miner, b""), keys[miner])
+            for miner in chosen
+        ]
         replies = dict(zip(chosen, self._flower.call_for_each(Clients.evaluate_each, asked, parameters)))
         self.states.update({miner: state for miner, (_, state) in replies.items() if state or miner in self.states})
         reports = {miner: report for miner, (report, _) in replies.items() if report.samples > 0}
@@ -279,7 +282,10 @@ class FlowerMiners(Miners):
         """Takes Flower's two forms of `evaluate_fn`, and a function of the arrays alone."""
         layout = self._flower.layout
         signature = inspect.signature(evaluate).parameters.values()
-        needed = sum(one.default is one.empty and one.kind < one.VAR_POSITIONAL for one in signature)
+        needed = sum(
+            parameter.default is parameter.empty and parameter.kind < parameter.VAR_POSITIONAL
+            for parameter in signature
+        )
         with _generators.restored():
             self._app.enter()
             _generators.seed(key)

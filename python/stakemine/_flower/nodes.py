@@ -14,7 +14,7 @@ from .. import _generators
 from .arrays import flower, refuse
 from .messages import SERVER_NODE, node_of, sent_by
 
-_MOST_QUESTIONS = 3  # A strategy asks for the nodes again only while it waits for more.
+_MAX_QUESTIONS = 3  # A strategy asks for the nodes again only while it waits for more.
 
 Properties = Callable[[int, Mapping[str, Any]], Mapping[str, Any]]  # of a miner, for a config
 
@@ -46,7 +46,7 @@ class Nodes:
 
     def get_node_ids(self) -> list[int]:
         self._questions += 1
-        if self._questions > _MOST_QUESTIONS:
+        if self._questions > _MAX_QUESTIONS:
             refuse(f"the strategy waits for more than the {self._miners} miners; lower its min_available_nodes")
         return list(map(node_of, range(self._miners)))
 

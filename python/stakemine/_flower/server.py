@@ -56,7 +56,7 @@ class Server:
         return self._now
 
     def accept(self, change: Array) -> None:
-        equal = [one for one in self._tried if one.change is not None and numpy.array_equal(one.change, change)]
+        equal = [trial for trial in self._tried if trial.change is not None and numpy.array_equal(trial.change, change)]
         self._tried = equal or self._tried
         self.settled()
 
@@ -90,7 +90,7 @@ class Server:
                 outcome = self._now._replace(change=None)
         weight = math.fsum(result.report.samples for result in results)
         # An earlier trial of at most this weight is hardly the round's, so its replies need not stay in memory.
-        self._tried = [one if one.weight > weight else one._replace(repeated=None) for one in self._tried]
+        self._tried = [trial if trial.weight > weight else trial._replace(repeated=None) for trial in self._tried]
         repeated = arguments if own_methods(strategy, *AGGREGATING) else None
         self._tried.append(outcome._replace(weight=weight, repeated=repeated))
         return outcome.change

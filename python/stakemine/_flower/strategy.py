@@ -159,7 +159,9 @@ class FitInterface(Interface):
 
     def combine_metrics(self, strategy: Any, number: int, reports: Mapping[int, Report]) -> Metrics:
         combine = option_of(strategy, "evaluate_metrics_aggregation_fn")
-        return {} if combine is None else dict(combine([(one.samples, dict(one.metrics)) for one in reports.values()]))
+        return {} if combine is None else dict(
+            combine([(report.samples, dict(report.metrics)) for report in reports.values()])
+        )
 
     def evaluate(self, strategy: Any, number: int, model: Model) -> Metrics | None:
         return _with_loss(strategy.evaluate(number, flower("common").ndarrays_to_parameters(model)))

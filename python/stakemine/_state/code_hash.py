@@ -31,7 +31,7 @@ def hash_of_code(code: types.CodeType) -> str:
     handlers = getattr(bytecode, "exception_entries", ())
     parts = (
         [(step.opname, argument_of(step)) for step in steps],
-        [(index_at(one.start), index_at(one.end), index_at(one.target)) for one in handlers],
+        [(index_at(entry.start), index_at(entry.end), index_at(entry.target)) for entry in handlers],
         code.co_names,
     )
     return hashlib.sha256(repr(parts).encode()).hexdigest()[:16]

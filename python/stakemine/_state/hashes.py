@@ -21,7 +21,7 @@ from .code_hash import VERSION, hash_of_code
 from .memory import given_attributes
 from .reach import Reach
 
-_DEEPEST, _MOST_ITEMS, _MOST_NUMBERS = 4, 1000, 100_000  # What exceeds these is compared by its beginning.
+_DEEPEST, _MAX_ITEMS, _MAX_NUMBERS = 4, 1000, 100_000  # What exceeds these is compared by its beginning.
 _PLAIN = (type(None), numbers.Number, str, bytes, os.PathLike, range)
 
 
@@ -29,9 +29,9 @@ def hashes_of(values: Mapping[str, Any], version: int = VERSION) -> dict[str, st
     """A hash for each part, by a name for users. `values` are parts of configs, by JSON pointer."""
     parts: dict[str, list[Any]] = {}
     for pointer, value in values.items():
-        for place, found in _objects_in(value, pointer):
+        for path, found in _objects_in(value, pointer):
             for name, part in _parts_of(found, version):
-                parts.setdefault(f"{name} at {place}", []).append(part)
+                parts.setdefault(f"{name} at {path}", []).append(part)
     return {name: hashlib.sha256(repr(part).encode()).hexdigest()[:16] for name, part in parts.items()}
 
 
@@ -60,7 +60,7 @@ def _code_of(function: types.FunctionType, version: int) -> Any:
     if version > 1:
         return hash_of_code(function.__code__), _plain(defaults, _DEEPEST, version)
     nested = source.nested_code(function.__code__)
-    code = [(one.co_code, one.co_names, _plain(one.co_consts, 2, version)) for one in nested]
+    code = [(block.co_code, block.co_names, _plain(block.co_consts, 2, version)) for block in nested]
     return code, _plain(defaults, 2, version)
 
 
@@ -77,7 +77,7 @@ def _hidden_attributes_of(value: Any) -> dict[str, Any]:
         return {"func": value.func}
     value = value.__self__ if isinstance(value, types.MethodType) else value
     members = _attributes_in(_own_bases(type(value)))
-    return {name: getattr(value, name, None) for name, one in members.items() if inspect.ismemberdescriptor(one)}
+    return {name: getattr(value, name, None) for name, member in members.items() if inspect.ismemberdescriptor(member)}
 
 
 def _name_of(value: Any) -> str | None:
@@ -125,18 +125,18 @@ def _content_of(value: Any, depth: int, version: int) -> Any:
     if isinstance(value, _PLAIN):
         return value
     if isinstance(value, numpy.ndarray) and not value.dtype.hasobject:
-        return value.shape, hashlib.sha256(value.flat[:_MOST_NUMBERS].tobytes()).digest()
+        return value.shape, hashlib.sha256(value.flat[:_MAX_NUMBERS].tobytes()).digest()
     if version > 1 and depth > 0 and isinstance(value, type):
         return _settings_of_class(value, depth, version)
     if depth == 0 or isinstance(value, (type, types.FunctionType)) or hasattr(type(value), "named_modules"):
         return None
     if isinstance(value, (list, tuple)):
-        return [_plain(item, depth - 1, version) for item in value[:_MOST_ITEMS]]
+        return [_plain(item, depth - 1, version) for item in value[:_MAX_ITEMS]]
     if isinstance(value, dict):
-        keys = list(value)[:_MOST_ITEMS]
+        keys = list(value)[:_MAX_ITEMS]
         return [(_plain(key, 1, version), _plain(value[key], depth - 1, version)) for key in keys]
     if version > 1 and isinstance(value, (set, frozenset)):  # It has no beginning, so a huge one counts by its size.
-        items = value if len(value) <= _MOST_NUMBERS else ()
+        items = value if len(value) <= _MAX_NUMBERS else ()
         return "set", len(value), sorted(repr(_plain(item, depth - 1, version)) for item in items)
     if version > 1 and isinstance(value, slice):
         return "slice", _plain([value.start, value.stop, value.step], 1, version)

@@ -24,10 +24,10 @@ import numpy
 
 from .. import _call
 from . import source
-from .places import Generator, Globals, Missing, Place, Values
+from .places import Generator, Globals, Missing, Store, Values
 from .reach import Reach
 
-_MOST_NUMBERS = 2_000_000  # A larger array counts as data.
+_MAX_NUMBERS = 2_000_000  # A larger array counts as data.
 _POLICY = "/allocation/policy"
 _REMEDY = "keep its memory in `state`"
 
@@ -45,12 +45,12 @@ class _Change(NamedTuple):
 
 
 class _Trace(NamedTuple):
-    place: Place
+    store: Store
     changes: dict[Any, _Change]
 
     def untouched(self) -> dict[Any, _Change]:
         """The changes that the user has not overwritten."""
-        touched = self.place.changes_since({key: change.after for key, change in self.changes.items()})
+        touched = self.store.changes_since({key: change.after for key, change in self.changes.items()})
         return {key: change for key, change in self.changes.items() if key not in touched}
 
 
@@ -65,7 +65,7 @@ def given_attributes(value: Any) -> dict[str, Any]:
     with _lock:
         changes = _traces[id(held)].untouched() if id(held) in _traces else {}
     given = {**held, **{name: change.given for name, change in changes.items()}}
-    return {name: one for name, one in given.items() if one is not Missing.VALUE}
+    return {name: value for name, value in given.items() if value is not Missing.VALUE}
 
 
 def given_items(items: list[Any]) -> list[Any]:
@@ -100,7 +100,7 @@ def _joined_entries(array: Any, *contents: bytes) -> bytes:
     """As _joined(), for the bytes of an array."""
     if len({*map(len, contents)}) > 1:
         return contents[-1]
-    earlier, first, last = (numpy.frombuffer(one, f"V{array.itemsize}") for one in contents)
+    earlier, first, last = (numpy.frombuffer(content, f"V{array.itemsize}") for content in contents)
     return numpy.where(last == first, earlier, last).tobytes()
 
 
@@ -110,7 +110,7 @@ def _joined(earlier: Any, first: Any, last: Any) -> Any:
     if type(earlier) is type(first) is type(last) is list and _begins_with(last, first):
         return earlier + last[len(first) :]
     if type(earlier) is type(last) is dict and not first:
-        return {**earlier, **{key: _joined(earlier.get(key), Missing.VALUE, one) for key, one in last.items()}}
+        return {**earlier, **{key: _joined(earlier.get(key), Missing.VALUE, item) for key, item in last.items()}}
     return last
 
 
@@ -124,9 +124,9 @@ class _Period:
     def __init__(self) -> None:
         self.runs = 0  # under way
         self.earlier: dict[int, _Trace] = {}  # what has been taken back
-        self.first: dict[int, tuple[Place, Values]] = {}  # each watched object, and its content at the beginning
+        self.first: dict[int, tuple[Store, Values]] = {}  # each watched object, and its content at the beginning
         self.users: collections.Counter[int] = collections.Counter()  # the runs that have reached each object
-        self.of_policies: dict[int, Place] = {}  # the objects that a policy has reached
+        self.of_policies: dict[int, Store] = {}  # the objects that a policy has reached
 
     def take_back(self, call: object, pointer: str, target: Any) -> None:
         """`call` is None if the run continues an earlier one."""
@@ -136,30 +136,30 @@ class _Period:
                 if change.by_policy and pointer == _POLICY:
                     trace.changes[key] = change = change._replace(before=change.given, call=call)
                 if change.call is call:
-                    trace.place.write(key, change.before)
+                    trace.store.write(key, change.before)
 
-    def left_by_others(self, call: object, place: Place) -> list[Any]:
+    def left_by_others(self, call: object, store: Store) -> list[Any]:
         """The keys of the values that earlier calls have left."""
-        changes = self.earlier[id(place.target)].changes if id(place.target) in self.earlier else {}
-        return [key for key, change in changes.items() if change.call is not call and _has_key(place, key)]
+        changes = self.earlier[id(store.target)].changes if id(store.target) in self.earlier else {}
+        return [key for key, change in changes.items() if change.call is not call and _has_key(store, key)]
 
-    def watch(self, place: Place) -> None:
-        known, first = self.first.get(id(place.target)) or (copy.copy(place), {})
-        if isinstance(known, Globals) and isinstance(place, Globals):
-            known.names = known.names | place.names
-        if id(place.target) not in self.first or isinstance(known, Globals):
-            self.first[id(place.target)] = known, {**known.read(), **first}
+    def watch(self, store: Store) -> None:
+        known, first = self.first.get(id(store.target)) or (copy.copy(store), {})
+        if isinstance(known, Globals) and isinstance(store, Globals):
+            known.names = known.names | store.names
+        if id(store.target) not in self.first or isinstance(known, Globals):
+            self.first[id(store.target)] = known, {**known.read(), **first}
 
     def changes(self, key: int) -> Values:
-        place, first = self.first[key]
-        return place.changes_since(first)
+        store, first = self.first[key]
+        return store.changes_since(first)
 
     def end(self, call: object) -> None:
         for key in {**self.earlier, **self.first}:
-            place, first = self.first.get(key) or (self.earlier[key].place, {})
+            store, first = self.first.get(key) or (self.earlier[key].store, {})
             last = self.changes(key) if key in self.first else {}
             changes = self.earlier[key].changes if key in self.earlier else {}
-            join = functools.partial(_joined_entries, place.target) if type(place.target) is numpy.ndarray else _joined
+            join = functools.partial(_joined_entries, store.target) if type(store.target) is numpy.ndarray else _joined
             for name, after in last.items():
                 given = before = first.get(name, Missing.VALUE)
                 if earlier := changes.get(name):
@@ -168,16 +168,16 @@ class _Period:
                 changes[name] = _Change(given, before, after, call, by_policy)
             for name, change in changes.items():
                 if name not in last or change.after is not last[name]:
-                    place.write(name, change.after)
+                    store.write(name, change.after)
             if changes:
-                whole = Place(place.target) if isinstance(place, Globals) else place
+                whole = Store(store.target) if isinstance(store, Globals) else store
                 now = whole.read()
-                seen = {name: one._replace(after=now.get(name, Missing.VALUE)) for name, one in changes.items()}
+                seen = {name: change._replace(after=now.get(name, Missing.VALUE)) for name, change in changes.items()}
                 _traces[key] = _Trace(whole, seen)
 
 
-def _has_key(place: Place, key: Any) -> bool:
-    return not isinstance(place, Globals) or key in place.names
+def _has_key(store: Store, key: Any) -> bool:
+    return not isinstance(store, Globals) or key in store.names
 
 
 _period = _Period()
@@ -185,7 +185,7 @@ _period = _Period()
 
 def _forget_unused_objects() -> None:
     """Lists and dicts have no weak references. Two references are left if only this module has the object."""
-    for key in [key for key, trace in _traces.items() if sys.getrefcount(trace.place.target) <= 2]:
+    for key in [key for key, trace in _traces.items() if sys.getrefcount(trace.store.target) <= 2]:
         del _traces[key]
     for key in [key for key in _iterators if sys.getrefcount(_iterators[key]) <= 2]:
         del _iterators[key]
@@ -198,19 +198,19 @@ def _code_of(function: Any) -> Any:
 
 def _may_draw(reach: Reach) -> bool:
     """Whether the code may use a global generator. Seeding them takes longer than most rules do."""
-    names = [name for one in reach.functions for kind in source.names_in(one.__code__) for name in kind]
+    names = [name for function in reach.functions for kind in source.names_in(function.__code__) for name in kind]
     values = [*reach.attributes, *(value for _, value in reach.variables)]
-    methods = (one for one in values if callable(one) and not isinstance(one, type))
-    names += [type(getattr(one, "__self__", None)).__module__ for one in methods]
-    names += [one.__name__ for one in reach.modules]
+    methods = (value for value in values if callable(value) and not isinstance(value, type))
+    names += [type(getattr(method, "__self__", None)).__module__ for method in methods]
+    names += [module.__name__ for module in reach.modules]
     return bool(re.search(r"rand|rvs|sample|torch|sklearn", " ".join([*names, *reach.packages])))
 
 
 def _named_values(reach: Reach) -> Iterator[tuple[str, Any]]:
     yield from reach.variables
-    for place in reach.places:
-        if type(place) is Place:
-            yield from ((name, value) for name, value in place.read().items() if isinstance(name, str))
+    for store in reach.stores:
+        if type(store) is Store:
+            yield from ((name, value) for name, value in store.read().items() if isinstance(name, str))
 
 
 class Memory:
@@ -241,7 +241,7 @@ class Memory:
             return
         self._searched.add(pointer)
         reach = Reach([made])
-        if any(isinstance(place, Generator) for place in reach.places[: len(reach.owners)]):
+        if any(isinstance(store, Generator) for store in reach.stores[: len(reach.owners)]):
             problem = "the class has a generator of its own, so all seeds may repeat the same draws, or no run may repeat"
             self.warn(pointer, f"{problem}; use `r.rng` instead")
 
@@ -250,11 +250,15 @@ class Memory:
         with _lock:
             _period.runs += 1
             watched = self._watched[threading.get_ident()] = {}
-            places = [place for place, one in functions.items() if getattr(one, "is_isolated", False) is not True]
-            places.sort(key=lambda place: place != _POLICY)  # It begins fresh, even with objects that it shares.
-            self.first_warnings = {place: list(self._watch(place, functions[place], watched)) for place in places}
+            pointers = [
+                pointer for pointer, rule in functions.items() if getattr(rule, "is_isolated", False) is not True
+            ]
+            pointers.sort(key=lambda pointer: pointer != _POLICY)  # It begins fresh, even with objects that it shares.
+            self.first_warnings = {
+                pointer: list(self._watch(pointer, functions[pointer], watched)) for pointer in pointers
+            }
             _period.users.update(watched.keys())
-            return [(place, text) for place, texts in self.first_warnings.items() for text in texts]
+            return [(pointer, text) for pointer, texts in self.first_warnings.items() for text in texts]
 
     def end_run(self, functions: Mapping[str, Any]) -> Warnings:
         global _period
@@ -274,7 +278,7 @@ class Memory:
     def _watch(self, pointer: str, rule: Any, watched: dict[int, str]) -> Iterator[str]:
         """Yields the warnings about memory that is not set back."""
         take_back = functools.partial(_period.take_back, None if self.is_resumed else self._call, pointer)
-        reach = Reach([_code_of(rule)], _MOST_NUMBERS, take_back)
+        reach = Reach([_code_of(rule)], _MAX_NUMBERS, take_back)
         if _may_draw(reach):
             self.drawing.add(id(rule))
         if self.is_resumed and not pointer.startswith(("/aggregation", "/task")):
@@ -296,14 +300,14 @@ class Memory:
                     yield f"the iterator `{name}` cannot be set back, so this run continues an earlier one; {_REMEDY}"
         _iterators.update(iterators)
         left = []
-        for place in reach.places:
-            if id(place.target) not in counted and not hasattr(place.target, "cache_info"):
-                _period.watch(place)
+        for store in reach.stores:
+            if id(store.target) not in counted and not hasattr(store.target, "cache_info"):
+                _period.watch(store)
                 if pointer == _POLICY:
-                    _period.of_policies[id(place.target)] = place
-                if id(place.target) not in logs:
-                    watched.setdefault(id(place.target), pointer)
-                    left += [names.get(id(place.target), key) for key in _period.left_by_others(self._call, place)]
+                    _period.of_policies[id(store.target)] = store
+                if id(store.target) not in logs:
+                    watched.setdefault(id(store.target), pointer)
+                    left += [names.get(id(store.target), key) for key in _period.left_by_others(self._call, store)]
         if left and not self.is_resumed:
             where = next((f"`{name}`" for name in left if isinstance(name, str)), "its variables")
             yield f"the function begins with what an earlier call left in {where}; to begin afresh, {_REMEDY}"

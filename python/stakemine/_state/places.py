@@ -22,7 +22,7 @@ class Missing(enum.Enum):
 Values = dict[Any, Any]
 
 
-class Place:
+class Store:
     """A dict, or the attributes of an object."""
 
     def __init__(self, target: Any) -> None:
@@ -47,7 +47,7 @@ class Place:
         }
 
 
-class Globals(Place):
+class Globals(Store):
     """Those variables of a module that the code names."""
 
     def __init__(self, target: Any) -> None:
@@ -58,7 +58,7 @@ class Globals(Place):
         return {name: self.target[name] for name in self.names if name in self.target}
 
 
-class Class(Place):
+class Class(Store):
     def read(self) -> Values:
         return {name: value for name, value in vars(self.target).items() if not name.startswith("__")}
 
@@ -69,7 +69,7 @@ class Class(Place):
             delattr(self.target, key)
 
 
-class Cell(Place):
+class Cell(Store):
     def read(self) -> Values:
         try:
             return {0: self.target.cell_contents}
@@ -83,7 +83,7 @@ class Cell(Place):
             self.target.cell_contents = value
 
 
-class _Collection(Place):
+class _Collection(Store):
     def read(self) -> Values:
         return {0: list(self.target)}
 
@@ -95,7 +95,7 @@ class _Collection(Place):
         return len(left) == len(right) and all(map(operator.is_, left, right))
 
 
-class _Compared(Place):
+class _Compared(Store):
     def are_same(self, left: Any, right: Any) -> bool:
         return bool(left == right)
 
@@ -109,7 +109,7 @@ class _Array(_Compared):
             self.target[...] = numpy.frombuffer(value, self.target.dtype).reshape(self.target.shape)
 
 
-class _Tensor(Place):
+class _Tensor(Store):
     def read(self) -> Values:
         gradient = self.target.grad
         return {"data": self.target.detach().clone(), "grad": None if gradient is None else gradient.clone()}
@@ -159,11 +159,11 @@ class _Cache(_Compared):
         self.target.cache_clear()
 
 
-def place_of(value: Any, most_numbers: int) -> Place | None:
+def store_of(value: Any, most_numbers: int) -> Store | None:
     """None if the value has no content of its own that can change. A larger array counts as data, which stay."""
     torch = sys.modules.get("torch")
     if isinstance(value, dict):
-        return Place(value)
+        return Store(value)
     if isinstance(value, (list, set, collections.deque)):
         return _Collection(value)
     if isinstance(value, types.CellType):

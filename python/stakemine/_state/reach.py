@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from . import source
-from .places import Cell, Class, Globals, Place, place_of
+from .places import Cell, Class, Globals, Store, store_of
 
 _SCALARS = (type(None), int, float, complex, str, bytes)
 _CODE = (types.FunctionType, type)
@@ -26,9 +26,9 @@ class Reach:
     """It visits the attributes of all roots first, and then their code. Equal objects give the same order."""
 
     def __init__(self, roots: Iterable[Any], most_numbers: int = 0, prepare: Callable[[Any], object] = id) -> None:
-        """`prepare` gets each changeable object before it is read. `most_numbers` is that of place_of()."""
-        self.places: list[Place] = []
-        self.owners: list[Any] = []  # for each of the first places, the root among whose attributes it is
+        """`prepare` gets each changeable object before it is read. `most_numbers` is that of store_of()."""
+        self.stores: list[Store] = []
+        self.owners: list[Any] = []  # for each of the first stores, the root among whose attributes it is
         self.functions: list[types.FunctionType] = []  # the user's
         self.variables: list[tuple[str, Any]] = []  # that these read, outside their arguments
         self.packages: set[str] = set()  # of all that was met
@@ -39,7 +39,7 @@ class Reach:
         self._code: collections.deque[tuple[Any, bool]] = collections.deque()
         for root in roots:
             self._visit([root], is_entry=True)
-            self.owners += [root] * (len(self.places) - len(self.owners))
+            self.owners += [root] * (len(self.stores) - len(self.owners))
         self.attributes = list(self._seen.values())
         while self._code:
             code, is_entry = self._code.popleft()
@@ -55,9 +55,9 @@ class Reach:
     def _is_own(self, value: Any) -> bool:
         return source.package_of(value) in self._apps or source.is_own(value)
 
-    def _add(self, place: Place) -> None:
-        self._prepare(place.target)
-        self.places.append(place)
+    def _add(self, store: Store) -> None:
+        self._prepare(store.target)
+        self.stores.append(store)
 
     def _visit(self, values: Iterable[Any], *, is_entry: bool = False) -> None:
         """An entry is what the user has given to us or to Flower. Its package is the user's, even if it is installed."""
@@ -77,8 +77,8 @@ class Reach:
             if isinstance(value, _CODE):
                 self._code.append((value, is_entry))
             elif origin is not value:
-                if place := place_of(value, self._most_numbers):
-                    self._add(place)
+                if store := store_of(value, self._most_numbers):
+                    self._add(store)
                 waiting.extend((part, is_entry) for part in self._parts_of(value))
 
     def _parts_of(self, value: Any) -> list[Any]:

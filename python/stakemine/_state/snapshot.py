@@ -11,18 +11,18 @@ from typing import Any
 from .places import Missing, Values
 from .reach import Reach
 
-Changes = dict[int, Values]  # by the index of the place
+Changes = dict[int, Values]  # by the index of the store
 
 
 class Snapshot:
     def __init__(self, reach: Reach) -> None:
         self.reach = reach
-        self.first = [place.read() for place in reach.places]
+        self.first = [store.read() for store in reach.stores]
 
-    def changes(self, places: int | None = None) -> Changes:
-        """Of all places, or of this many first ones."""
-        pairs = enumerate(zip(self.reach.places[:places], self.first))
-        return {index: changed for index, (place, first) in pairs if (changed := place.changes_since(first))}
+    def changes(self, count: int | None = None) -> Changes:
+        """Of all stores, or of this many first ones."""
+        pairs = enumerate(zip(self.reach.stores[:count], self.first))
+        return {index: changed for index, (store, first) in pairs if (changed := store.changes_since(first))}
 
     def before(self, changes: Changes) -> Changes:
         return {at: {key: self.first[at].get(key, Missing.VALUE) for key in keys} for at, keys in changes.items()}
@@ -30,7 +30,7 @@ class Snapshot:
     def write(self, changes: Changes) -> None:
         for index, values in changes.items():
             for key, value in values.items():
-                self.reach.places[index].write(key, value)
+                self.reach.stores[index].write(key, value)
 
     def undo(self) -> Changes:
         changes = self.changes()

@@ -72,7 +72,9 @@ class Names(NamedTuple):
 @functools.lru_cache(maxsize=4096)
 def names_in(code: types.CodeType) -> Names:
     found: dict[str, list[str]] = {kind: [] for kind in Names._fields}
-    steps = [step for one in nested_code(code) for step in dis.get_instructions(one) if step.opname != "EXTENDED_ARG"]
+    steps = [
+        step for block in nested_code(code) for step in dis.get_instructions(block) if step.opname != "EXTENDED_ARG"
+    ]
     for index, (step, following) in enumerate(zip(steps, steps[1:])):
         if following.opname in ("LOAD_ATTR", "LOAD_METHOD") and following.argval in _LOGGING_METHODS:
             continue
@@ -93,7 +95,9 @@ def names_in(code: types.CodeType) -> Names:
 def uses_in(code: types.CodeType) -> frozenset[tuple[str, str]]:
     """The variables and attributes that the code loads, each with its use: "append", "len" or "read"."""
     uses = set()
-    steps = [step for one in nested_code(code) for step in dis.get_instructions(one) if step.opname != "EXTENDED_ARG"]
+    steps = [
+        step for block in nested_code(code) for step in dis.get_instructions(block) if step.opname != "EXTENDED_ARG"
+    ]
     for index, (step, following) in enumerate(zip(steps, steps[1:])):
         if step.opname not in ("LOAD_GLOBAL", "LOAD_DEREF", "LOAD_ATTR"):
             continue

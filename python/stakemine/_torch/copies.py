@@ -140,8 +140,8 @@ def checksum_of(options: object, module: Any, loss: Any) -> str:
             texts.append(repr(part.tolist()))
         else:
             texts.append(_without_addresses(part))
-    hashes = {one: hash_of_code(one) for one in set(code)}  # Many layers may share their code.
-    return MARK + checksum("".join(hashes[one] for one in code)) + ":" + checksum("\n".join(texts), *arrays)
+    hashes = {block: hash_of_code(block) for block in set(code)}  # Many layers may share their code.
+    return MARK + checksum("".join(hashes[block] for block in code)) + ":" + checksum("\n".join(texts), *arrays)
 
 
 def _without_addresses(value: object) -> str:

@@ -90,7 +90,11 @@ class FirstStep:
         for parameter in parameters:
             others.pop(id(parameter), None)
         names = (name for name, parameter in module.named_parameters() if parameter.requires_grad)
-        return {name: one.to_dense() for name, one in zip(names, found) if one is not None and one.numel()}, others
+        return {
+            name: gradient.to_dense()
+            for name, gradient in zip(names, found)
+            if gradient is not None and gradient.numel()
+        }, others
 
 
 def _like(tensor: Any, parameter: Any) -> Any:
@@ -108,6 +112,6 @@ def _leaves_of(value: Any) -> Iterator[Any]:
 
 
 def _first_difference(left: dict[str, Any], right: dict[str, Any]) -> str | None:
-    allowed = _TOLERANCE * max((float(one.abs().max()) for one in left.values()), default=0)
+    allowed = _TOLERANCE * max((float(gradient.abs().max()) for gradient in left.values()), default=0)
     gaps = {name: (left.get(name, 0) - right.get(name, 0)).abs().max() for name in left | right}
     return next((name for name, gap in gaps.items() if gap > allowed), None)

@@ -35,7 +35,9 @@ def multiplied_parameters(module: Any) -> int:
     """The number of weights that have just got a gradient. Each takes part in a product, unless it is looked up."""
     tables = (torch.nn.Embedding, torch.nn.EmbeddingBag)
     layers = (layer for layer in module.modules() if not isinstance(layer, tables))
-    weights = {id(one): one for layer in layers for one in layer.parameters(recurse=False) if one.grad is not None}
+    weights = {
+        id(weight): weight for layer in layers for weight in layer.parameters(recurse=False) if weight.grad is not None
+    }
     return sum(weight.numel() for weight in weights.values() if weight.dim() > 1)
 
 

@@ -167,8 +167,8 @@ class Loss:
             total = total + self.plain(part, targets[chosen], scores) * float(weight * int(chosen.sum()) / rows)
         return total
 
-    def places_read(self, outputs: Any, targets: Any) -> list[Path]:
-        """The places of the outputs on which a user's function depends; none if that cannot be found."""
+    def paths_read(self, outputs: Any, targets: Any) -> list[Path]:
+        """The paths of the outputs on which a user's function depends; none if that cannot be found."""
         if self.takes_scores:
             return []
         leaves = map_tensors(lambda tensor: tensor.detach().requires_grad_(tensor.is_floating_point()), outputs)

@@ -66,7 +66,7 @@ def suggested_target(model: TorchModel, arrays: Arrays | None) -> str | None:
 
 
 def notes_on_precision(model: TorchModel, precision: str) -> list[str]:
-    short = [one.dtype for one in trainable(model.module) if one.dtype in (torch.float16, torch.bfloat16)]
+    short = [tensor.dtype for tensor in trainable(model.module) if tensor.dtype in (torch.float16, torch.bfloat16)]
     if not short:
         return []
     name = str(short[0]).removeprefix("torch.")

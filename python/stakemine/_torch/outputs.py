@@ -77,11 +77,11 @@ def _concatenated(batches: list[tuple[Any, int]]) -> tuple[Any, int]:
     if len(batches) == 1:
         return batches[0]
     counts = [rows for _, rows in batches]
-    places = zip(*([tensor for _, tensor in tensors_in(outputs)] for outputs, _ in batches))
+    columns = zip(*([tensor for _, tensor in tensors_in(outputs)] for outputs, _ in batches))
 
     def join(first: Any) -> Any:
-        parts = next(places)
-        return torch.cat(parts) if first.dim() else sum(one * rows for one, rows in zip(parts, counts)) / sum(counts)
+        parts = next(columns)
+        return torch.cat(parts) if first.dim() else sum(part * rows for part, rows in zip(parts, counts)) / sum(counts)
 
     return map_tensors(join, batches[0][0]), sum(counts)
 
@@ -122,7 +122,7 @@ class Scores(NamedTuple):
 
 
 def possible_scores(outputs: Any, rows: int, classes: int) -> list[Path]:
-    """The places of the tensors whose shape fits. Those called "logits" come first, then those of the exact width."""
+    """The paths of the tensors whose shape fits. Those called "logits" come first, then those of the exact width."""
     ranks = {}
     for path, tensor in tensors_in(outputs):
         if tensor.shape[:1] != (rows,) or tensor.dim() > 2 or not tensor.is_floating_point():

@@ -55,15 +55,15 @@ def one_number(what: str, value: Any) -> Any:
 
 def find_scores(outputs: Any, labels: Any, classes: int, loss: Loss) -> Scores:
     """Among several tensors that fit, the one that the loss reads comes first."""
-    places = possible_scores(outputs, len(labels), classes)
-    if not places:
+    paths = possible_scores(outputs, len(labels), classes)
+    if not paths:
         shapes = ", ".join(str(tuple(tensor.shape)) for _, tensor in tensors_in(outputs)) or type(outputs).__name__
         refuse(
             f"for {len(labels)} rows the module returns {shapes}; expected ({len(labels)}, {classes}), a score for "
             'each class, or else predicts="numbers"'
         )
-    read = loss.places_read(outputs, labels) if len(places) > 1 else []
-    return Scores(next((place for place in places if place in read), places[0]))
+    read = loss.paths_read(outputs, labels) if len(paths) > 1 else []
+    return Scores(next((path for path in paths if path in read), paths[0]))
 
 
 def check_default_loss(outputs: Any, targets: Any) -> None:
@@ -118,7 +118,9 @@ def changed_tensors(module: Any, before: dict[str, tuple[Any, int]], train: Call
         moved = shaken(module, _SMALL_SHAKE, 0)
         with contextlib.suppress(RuntimeError, ValueError):
             train(moved)
-        changed.update(name for name, one in untrained(moved).items() if not are_equal(now.get(name, one), one))
+        changed.update(
+            name for name, tensor in untrained(moved).items() if not are_equal(now.get(name, tensor), tensor)
+        )
     for name in changed:
         if now[name].is_complex():
             refuse(f'training changes the complex buffer "{name}"; expected a real one, as from torch.view_as_real')
@@ -128,11 +130,11 @@ def changed_tensors(module: Any, before: dict[str, tuple[Any, int]], train: Call
 def changes_its_parameters(module: Any, train: Callable[[Any], object]) -> bool:
     """Whether training changes a parameter by itself, or gives it new memory. A limit may act only on large ones."""
     moved = shaken(module, _SHAKES[-1], 0)
-    before = [(one.data_ptr(), one.detach().clone()) for one in trainable(moved)]
+    before = [(tensor.data_ptr(), tensor.detach().clone()) for tensor in trainable(moved)]
     with contextlib.suppress(Exception):  # Not every module can compute with any parameters.
         train(moved)
     pairs = zip(trainable(moved), before)
-    return any(one.data_ptr() != place or not are_equal(one, old) for one, (place, old) in pairs)
+    return any(tensor.data_ptr() != address or not are_equal(tensor, old) for tensor, (address, old) in pairs)
 
 
 def are_equal(left: Any, right: Any) -> bool:

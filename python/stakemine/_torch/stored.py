@@ -24,8 +24,8 @@ _OTHER_FROZEN = (
 def signature_of(module: Any) -> str:
     """Two hashes: of the shapes of the trainable parameters, and of the values of the frozen ones."""
     shapes = [tuple(parameter.shape) for parameter in trainable(module)]
-    frozen = [one.detach().to_dense().to("cpu", torch.float32).reshape(-1) for one in _frozen(module).values()]
-    return f"{checksum(repr(shapes))}-{checksum('', *(one.contiguous().numpy() for one in frozen))}"
+    frozen = [tensor.detach().to_dense().to("cpu", torch.float32).reshape(-1) for tensor in _frozen(module).values()]
+    return f"{checksum(repr(shapes))}-{checksum('', *(tensor.contiguous().numpy() for tensor in frozen))}"
 
 
 def take_stored_buffers(file: str, given: Any, copies: Iterable[Any]) -> list[str]:
@@ -40,16 +40,16 @@ def take_stored_buffers(file: str, given: Any, copies: Iterable[Any]) -> list[st
         return []
     if not is_module:
         _refuse("is no PyTorch module; expected a run of a TorchModel")
-    own = untrained(given)
+    targets = untrained(given)
     for name, values in buffers.items():
-        if name not in own or own[name].numel() != values.numel():
+        if name not in targets or targets[name].numel() != values.numel():
             _refuse(
                 f'has the buffer "{name}" with {values.numel()} numbers, and this module has not; give the module '
                 "that was trained, or remove start_from"
             )
     for tensors in map(untrained, copies):
         for name, values in buffers.items():
-            tensors[name].detach().copy_(values.reshape(own[name].shape))
+            tensors[name].detach().copy_(values.reshape(targets[name].shape))
     if count != sum(parameter.numel() for parameter in trainable(given)):
         return []  # The compiled half refuses it, and names both numbers.
     found = difference(str(stored["checksum"]), buffers, given)

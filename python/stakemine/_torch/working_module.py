@@ -55,8 +55,8 @@ if TYPE_CHECKING:
 
     Array = NDArray[Any]
 
-_MOST_EVALUATED_ROWS = 512
-_MOST_EVALUATED_NUMBERS = 2**24  # in the inputs or outputs of a batch
+_MAX_EVALUATED_ROWS = 512
+_MAX_EVALUATED_NUMBERS = 2**24  # in the inputs or outputs of a batch
 _FLOPS_PER_PARAMETER = 6
 _FIRST_BATCH = 2  # Batch normalisation needs more than one row.
 
@@ -183,12 +183,12 @@ class WorkingModule:
         sums, begin = numpy.zeros(len(self.model.metrics)), 0
         with self._computing(buffers):
             batches = (self.forward(self._module, self.inputs(x[row : row + batch])) for row in range(0, rows, batch))
-            for outputs, count in joined(batches, _MOST_EVALUATED_NUMBERS):
+            for outputs, count in joined(batches, _MAX_EVALUATED_NUMBERS):
                 targets = self.targets(y[begin : begin + count].reshape(-1), outputs)
                 targets = self.loss.targets(outputs, targets, self.scores)
                 sums += [float(metric(outputs, targets)) * (count / rows) for metric in self.model.metrics.values()]
                 begin += count
-        return [float(one) for one in sums]
+        return [float(total) for total in sums]
 
     def predict(self, x: Array, buffers: Array, classes: int) -> Array:
         """The probabilities [rows, classes]."""
@@ -204,8 +204,8 @@ class WorkingModule:
 
     def take_parameters_of(self, module: Any) -> None:
         """A penalty in the loss reads the parameters of this copy."""
-        for own, other in zip(self._parameters, trainable(module)):
-            own.detach().copy_(other.detach())
+        for parameter, other in zip(self._parameters, trainable(module)):
+            parameter.detach().copy_(other.detach())
 
     def split(self, values: Array) -> tuple[Array, dict[str, Array]]:
         """Divides the final values of a run into its parameters and its buffers."""
@@ -315,7 +315,7 @@ class WorkingModule:
     def _find_facts(self, sample: Sample) -> Facts:
         picked = numpy.arange(_FIRST_BATCH) % sample.rows
         x, y = (values.reshape(sample.rows, -1)[picked].reshape(-1) for values in (sample.x, sample.y))
-        before = {name: (one.detach().clone(), one._version) for name, one in untrained(self._module).items()}
+        before = {name: (tensor.detach().clone(), tensor._version) for name, tensor in untrained(self._module).items()}
         no_buffers = numpy.empty(0)
         with self._computing(no_buffers, is_training=True):
             self._training_scores = self._fit_loss(x, y, sample)
@@ -343,7 +343,7 @@ class WorkingModule:
             )
         self._take_gradients()  # A loss that was tried may have left those of its penalty.
         numbers = max(x.size, sum(tensor.numel() for _, tensor in tensors_in(outputs)))
-        evaluated_rows = min(_MOST_EVALUATED_ROWS, max(1, _MOST_EVALUATED_NUMBERS * _FIRST_BATCH // numbers))
+        evaluated_rows = min(_MAX_EVALUATED_ROWS, max(1, _MAX_EVALUATED_NUMBERS * _FIRST_BATCH // numbers))
         buffers = self._sort_buffers(before, changed)
         if kept := [name for name in self._taken if name not in changed]:
             self.notes.append(
@@ -444,8 +444,8 @@ class WorkingModule:
 
 
 def _tried_module(arguments: tuple[Any, ...], hooks: list[Any], is_private: bool, sample: Sample) -> WorkingModule:
-    for parameter, own in zip(arguments[0].module.parameters(), hooks):
-        add_hooks(parameter, own)
+    for parameter, its_hooks in zip(arguments[0].module.parameters(), hooks):
+        add_hooks(parameter, its_hooks)
     working = WorkingModule(*arguments)
     working.is_private, working._original = is_private, None
     working.inspect(*sample)

@@ -21,8 +21,8 @@ from .._errors import ConfigError, RunError
 from .processes import ProcessEnded, Processes
 from .worker import Job, Reply, Settings, packed
 
-_MOST_PROCESSES = 1024
-_MOST_CALLS = 256  # that are under way at once if the size of an executor is not known
+_MAX_PROCESSES = 1024
+_MAX_CALLS = 256  # that are under way at once if the size of an executor is not known
 _LONGEST_WAIT_S = 0.05  # until it is checked whether the run was stopped
 _DELIVERY_WAIT_S = 1  # until a call that waits for shared values tries another worker
 _PROBE_PATIENCE_S, _PATIENCE_S = 15.0, 30.0  # until the user hears of a wait
@@ -43,7 +43,7 @@ class Workers:
 
     def __init__(self, executor: concurrent.futures.Executor, patience_s: float) -> None:
         # A second call waits for each worker, so that it has work while its answer travels.
-        self.calls_at_once: int = 2 * getattr(executor, "_max_workers", _MOST_CALLS // 2)
+        self.calls_at_once: int = 2 * getattr(executor, "_max_workers", _MAX_CALLS // 2)
         self.has_run_failed: Callable[[], bool] = bool  # The compiled half replaces it.
         self._executor, self._run, self._settings = executor, uuid.uuid4().hex, Settings.of_this_process()
         self._numbers = itertools.count()
@@ -67,7 +67,7 @@ class Workers:
         """Allows calls after the compiled half has returned."""
         self.has_run_failed, self._is_stopped = bool, False
 
-    def share(self, value: object, place: str) -> int:
+    def share(self, value: object, pointer: str) -> int:
         """Returns a key for `call`. A worker gets the value only when it first needs it."""
         import cloudpickle
 
@@ -75,7 +75,7 @@ class Workers:
         try:
             self._shared[key] = cloudpickle.dumps(value)
         except Exception as error:
-            problem = f"{place}: cannot be sent to workers ({error}); make such parts when they are first used"
+            problem = f"{pointer}: cannot be sent to workers ({error}); make such parts when they are first used"
             raise ConfigError([problem]) from error
         return key
 
@@ -177,10 +177,10 @@ def started(workers: object) -> Iterator[Workers]:
     """`workers` is an executor, which stays open, or the number of processes, which end afterwards."""
     is_count = hasattr(workers, "__index__") and not isinstance(workers, bool)
     count = int(workers) if is_count else 0  # type: ignore[call-overload]
-    if not isinstance(workers, concurrent.futures.Executor) and not 1 <= count <= _MOST_PROCESSES:
+    if not isinstance(workers, concurrent.futures.Executor) and not 1 <= count <= _MAX_PROCESSES:
         raise ConfigError(
             [
-                f"workers: {workers!r} is not legal; expected a number of processes from 1 to {_MOST_PROCESSES}, or a "
+                f"workers: {workers!r} is not legal; expected a number of processes from 1 to {_MAX_PROCESSES}, or a "
                 "concurrent.futures.Executor, such as client.get_executor() of Dask"
             ]
         )
