@@ -45,7 +45,7 @@ function pointsInColumns(graph) {
 }
 
 function graphOption(colours, graph, points) {
-  const kMostLabels = 60, named = [graph.hub, graph.links[0].from, graph.links[0].to];
+  const kMaxLabels = 60, named = [graph.hub, graph.links[0].from, graph.links[0].to];
   const hidden = {type: 'value', show: false, min: 'dataMin', max: 'dataMax'};
   const [xAxis, yAxis] = ['x', 'y'].map((name) => ({...hidden, name}));
   const describe = (place) => hint(colours, place.name, [{name: 'miners', text: count(place.miners)}]);
@@ -65,7 +65,7 @@ function graphOption(colours, graph, points) {
        data: graph.places.map(({name}) => ({
          value: points.get(name), symbol: name === graph.hub ? 'diamond' : 'circle',
          symbolSize: name === graph.hub ? 15 : 5 + 2 * named.includes(name),
-         label: {show: graph.places.length <= kMostLabels || named.includes(name)}}))},
+         label: {show: graph.places.length <= kMaxLabels || named.includes(name)}}))},
     ],
   };
 }

@@ -5,7 +5,7 @@
 const kJoiningModels = [{name: 'alone', colour: 'bad', symbol: 'triangle'},
                         {name: 'together', colour: 'run', symbol: 'circle'},
   {name: 'pooled', colour: 'good', symbol: 'rect'}];
-const kMostNamedMiners = 30, kJoiningBands = 10;
+const kMaxNamedMiners = 30, kJoiningBands = 10;
 
 const signed = (x, write) => write(Math.abs(x)).replace(/^(?=.*[1-9])/, x < 0 ? '−' : '+');
 const threeDecimals = (x) => x.toFixed(3);
@@ -81,7 +81,7 @@ function joiningCloudOption(colours, shown) {
 
 function addJoiningChart() {
   const {noun, total, points: shown} = data.joining, {label, better} = joiningMeasure();
-  const isFew = shown.length <= kMostNamedMiners, unknown = summary.data.holders - total;
+  const isFew = shown.length <= kMaxNamedMiners, unknown = summary.data.holders - total;
   const gist = [`${better} is better.`,
     isFew ? `The ${noun} with the fewest rows is first.` :
       `Each faint mark is one ${noun}; the lines join the means of ${kJoiningBands} bands.`,
@@ -118,6 +118,6 @@ function addJoiningTable() {
     ...kJoiningModels.map(({name}) => ({head: capitalised(name), number: true, wide: true,
       cell: (row) => (finite(row[name]) === null ? '–' : write(row[name]))})),
     {head: 'Pooling would add', number: true, wide: true, cell: (row) => gainText(row.pooling)}]});
-  byId('joining-tables').append(miners.length <= kMostNamedMiners ? made :
+  byId('joining-tables').append(miners.length <= kMaxNamedMiners ? made :
     element('details', {}, element('summary', {}, 'The largest gains and losses'), made));
 }

@@ -6,10 +6,10 @@
 function resultOfRunPage({parts}) {
   const hasOwnTable = ({topic, heads}) => (topic === 'pay' && heads?.[0] === 'group' && data.groups.length > 1) ||
       (summary.faults && ['faults', 'losses'].includes(topic));
-  const own = parts.filter(({topic}) => topic !== 'description')
+  const shown = parts.filter(({topic}) => topic !== 'description')
       .map((part) => (part.rank === 'line' && hasOwnTable(part) ? {...part, rank: 'detail'} : part));
   const isRounds = ({topic}) => topic === 'rounds';
-  return {title: '', parts: [...own.filter(isRounds), ...own.filter((part) => !isRounds(part))]};
+  return {title: '', parts: [...shown.filter(isRounds), ...shown.filter((part) => !isRounds(part))]};
 }
 
 const moreFigures = () => byId('tables').querySelector('details') ?? byId('tables');
@@ -50,7 +50,7 @@ function arrangeRunPage() {
   top.append(...result.querySelectorAll(':scope > .notice'));
   if (!summary.interrupted) result.lastChild.before(Object.assign(byId('story'), {className: 'small'}));
   const first = [byId('learning'), byId('lanes'), ...sections]
-      .find((one) => one.querySelector('figure, .chart-values'));
+      .find((section) => section.querySelector('figure, .chart-values'));
   first?.classList.add('first');
   top.after(first ?? '', element('section', {}, element('h2', {}, 'The run in figures'), result));
   document.body.classList.add('run');

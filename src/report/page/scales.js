@@ -5,20 +5,20 @@
 const shownCharts = data.charts.filter(({series}) => series.some(({points: curve}) => curve.some(({y}) => y > 0)));
 
 function addTableOfChart(details, {measure, label, series}) {
-  const sizes = [...new Set(series.flatMap((one) => one.points.map(({x}) => x)))].sort((a, b) => a - b);
-  const cellOf = (one) => (size) => {
-    const point = one.points.find(({x}) => x === size);
+  const sizes = [...new Set(series.flatMap((curve) => curve.points.map(({x}) => x)))].sort((a, b) => a - b);
+  const cellOf = (curve) => (size) => {
+    const point = curve.points.find(({x}) => x === size);
     return point ? writerOfMeasure(measure)(point.y) : '–';
   };
   details.append(table({caption: capitalised(label), rows: sizes, columns: [
     {head: 'Nodes', number: true, cell: count},
-    ...series.map((one) => ({head: one.name, number: true, cell: cellOf(one)}))]}));
+    ...series.map((curve) => ({head: curve.name, number: true, cell: cellOf(curve)}))]}));
 }
 
 function addCurves() {
   const id = addPart('curves', 'The simulated networks', 'The bars are 95 % intervals over the seeds (Student’s t).');
   for (const chart of shownCharts) {
-    const series = chart.series.map((one, i) => ({...one, ...styleAt(i)})).filter((one) => one.points.length);
+    const series = chart.series.map((curve, i) => ({...curve, ...styleAt(i)})).filter((curve) => curve.points.length);
     const gist = 'Means from the summary.csv of each study.';
     addNodeChart(id, {title: capitalised(chart.label), gist, measure: chart.measure, series});
   }

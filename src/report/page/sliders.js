@@ -8,8 +8,8 @@ const kHubBandwidths = ['1 Mbit/s', '2 Mbit/s', '5 Mbit/s', '10 Mbit/s', '20 Mbi
 const kUploads = ['1 Mbit/s', '5 Mbit/s', '20 Mbit/s', '100 Mbit/s', '1 Gbit/s'];
 
 const typeOf = (choice) => choice?.type ?? choice;
-const scaledBy = (factors) => (own) => factors.map((factor) => Number(((own || 1) * factor).toPrecision(2)));
-const wholeMultiples = (factors) => (own) => factors.map((factor) => Math.max(1, Math.round(own * factor)));
+const scaledBy = (factors) => (base) => factors.map((factor) => Number(((base || 1) * factor).toPrecision(2)));
+const wholeMultiples = (factors) => (base) => factors.map((factor) => Math.max(1, Math.round(base * factor)));
 
 // The pointer of a quantity, or of the number that sets the size of its distribution.
 function pointerOfSize(config, pointer) {
@@ -33,7 +33,7 @@ function wantedSliders(config) {
   const latency = usesLink ? pointerOfSize(config, '/network/link/latency') : ofLargest('latency');
   const least = amount(valueAt(config, latency.replace(/maximum$/, 'minimum')));
   const dataNameMiners = typeOf(config.task?.placement) === 'column';
-  const attackers = (own) => [1, 2, 4, 8, 16, ...wholeMultiples([0.5, 1.5, 2, 3])(own)];
+  const attackers = (base) => [1, 2, 4, 8, 16, ...wholeMultiples([0.5, 1.5, 2, 3])(base)];
   return [
     usesHub && ['/network/hub/bandwidth', () => kHubBandwidths],
     [latency, () => kLatencies.filter((value) => !latency.endsWith('maximum') || amount(value) >= least)],
@@ -44,7 +44,7 @@ function wantedSliders(config) {
         [`/miners/${largest}/count`, wholeMultiples([0.001, 0.01, 0.1, 0.5, 2, 10])],
     !ofLargest('upload').endsWith('maximum') && [ofLargest('upload'), () => kUploads],
     ['/exchange/aggregators', wholeMultiples([0.01, 0.1, 0.5, 2, 4])],
-    ['/protocol/deadline', (own) => scaledBy([0.25, 0.5, 2, 4])(own).map((seconds) => `${seconds} s`)],
+    ['/protocol/deadline', (base) => scaledBy([0.25, 0.5, 2, 4])(base).map((seconds) => `${seconds} s`)],
   ].filter(Boolean);
 }
 
@@ -58,13 +58,13 @@ function withUnit(pointer, value) {
 
 // The sliders with their values. Each list contains the values of the config and of the unchanged config.
 function controlsOf(config, unchanged) {
-  const placeOf = (value, list) => list.findIndex((other) => amount(other) === amount(value));
+  const indexIn = (value, list) => list.findIndex((other) => amount(other) === amount(value));
   return wantedSliders(config).map(([pointer, valuesFor]) => {
-    const [now, own] = [config, unchanged].map((one) => withUnit(pointer, valueAt(one, pointer)));
+    const [now, base] = [config, unchanged].map((version) => withUnit(pointer, valueAt(version, pointer)));
     if (Number.isNaN(amount(now))) return null;
-    const values = [now, own, ...valuesFor(amount(own) || amount(now))]
-        .filter((value, i, all) => placeOf(value, all) === i).sort(compareValues);
+    const values = [now, base, ...valuesFor(amount(base) || amount(now))]
+        .filter((value, i, all) => indexIn(value, all) === i).sort(compareValues);
     const name = fieldName(pointer.replace(/\/median$/, ''), config);
-    return {pointer, name, values, own: placeOf(own, values), position: placeOf(now, values)};
+    return {pointer, name, values, own: indexIn(base, values), position: indexIn(now, values)};
   }).filter(Boolean);
 }

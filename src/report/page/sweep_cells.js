@@ -2,7 +2,7 @@
 // Parts of the page of a sweep that show each cell: one axis against the other, and the learning curves.
 'use strict';
 
-const kMostCrossCells = 400;
+const kMaxCrossCells = 400;
 const varyingAxes = () => axes.map((_, i) => i).filter((i) => axes[i].labels.length > 1);
 
 // The mean with half the width of its interval. An interval that was cut at a possible value keeps its longer side.
@@ -32,27 +32,27 @@ function crossTable(measure) {
 
 function addCrossTables() {
   const varying = varyingAxes();
-  if (varying.length !== 2 || shownCells > kMostCrossCells) return;
+  if (varying.length !== 2 || shownCells > kMaxCrossCells) return;
   addPart('cross', `${heading(axes[varying[0]].name)} against ${word(axes[varying[1]].name)}`);
   const choice = element('select', {'aria-label': 'Measure of the table'}), tables = measures.map(crossTable);
   measures.forEach((measure, i) => choice.append(element('option', {value: String(i)}, labelOf(measure))));
-  const showChosen = () => tables.forEach((one, i) => { one.hidden = i !== +choice.value; });
+  const showChosen = () => tables.forEach((grid, i) => { grid.hidden = i !== +choice.value; });
   choice.addEventListener('change', showChosen);
   byId('cross-tables').append(choice, ...tables);
   showChosen();
 }
 
-// curves: [{name, points}]. place: the values of the other axes, as texts.
-function addCurvesChart(id, curves, place) {
+// curves: [{name, points}]. axisValues: the values of the other axes, as texts.
+function addCurvesChart(id, curves, axisValues) {
   const figure = data.figures[data.curves.figure], write = writerOf(figure);
-  const series = curves.map((one, k) => ({...one, ...styleAt(k), symbol: 'none'}))
-      .filter((one) => one.points.length);
+  const series = curves.map((curve, k) => ({...curve, ...styleAt(k), symbol: 'none'}))
+      .filter((curve) => curve.points.length);
   if (!series.length) return;
-  const ends = series.map((one) => last(one.points).y);
+  const ends = series.map((curve) => last(curve.points).y);
   const range = [...new Set([Math.min(...ends), Math.max(...ends)].map(write))].join(' to ');
   const labels = {xName: 'round', writeX: count, writeY: write, xTitle: (round) => `round ${count(round)}`};
   addChart(id, {
-    title: capitalised(place.join(', ') || figure.label), name: ['Learning curves', ...place].join(', '),
+    title: capitalised(axisValues.join(', ') || figure.label), name: ['Learning curves', ...axisValues].join(', '),
     quantity: figure.label, key: lineKeys(series), gist: `${capitalised(figure.label)} by round; at the end ${range}.`,
     option: (colours) => pointsOption(colours, {series, bands: true, ...axisEnds(figure, ends), ...labels}),
   });
@@ -65,9 +65,10 @@ function addLearningCurves() {
   const lines = varying.filter((i) => axes[i].labels.length <= kMostSeries).pop() ?? last(varying);
   const id = addPart('curves', 'Learning curves', 'Each curve is the mean over the seeds of a cell, in the rounds ' +
       'that all its runs have reached. Its band is the 95 % interval.');
-  for (const [first, place] of combinations(varying.filter((i) => i !== lines))) {
+  for (const [first, axisValues] of combinations(varying.filter((i) => i !== lines))) {
     const curves = combinations(lines === undefined ? [] : [lines]).map(([cell, [name = 'mean']]) => (
       {name, points: data.curves.cells[first + cell].map(([x, y, low, high]) => ({x, y, low, high}))}));
-    for (let k = 0; k < curves.length; k += kMostSeries) addCurvesChart(id, curves.slice(k, k + kMostSeries), place);
+    for (let k = 0; k < curves.length; k += kMostSeries)
+      addCurvesChart(id, curves.slice(k, k + kMostSeries), axisValues);
   }
 }

@@ -28,12 +28,12 @@ function raisedAxis(heights) {
 }
 
 function addTradeOffChart(id, goal, index) {
-  const kMostFactor = 4;
+  const kMaxFactor = 4;
   const {figure, text, limit, is_upper: isUpper, label = goalLabel(figure)} = goal.requirements[index];
-  const all = goal.designs.filter((one) => one.figures)
+  const all = goal.designs.filter((design) => design.figures)
       .map((design) => ({x: design.figures[index + 1], y: design.figures[0], design}));
   const chosen = all.find((p) => p.design.chosen);
-  const isNear = (a, b) => !(a > 0 && b > 0) || Math.max(a / b, b / a) < kMostFactor;
+  const isNear = (a, b) => !(a > 0 && b > 0) || Math.max(a / b, b / a) < kMaxFactor;
   const points = all.filter((p) => isNear(p.y, chosen.y));
   const meetsOthers = (p) => p.design.missed.every((missed) => missed === index);
   const frontier = frontierOf(points.filter(meetsOthers), isUpper ? 1 : -1, goal.least ? 1 : -1);
@@ -47,7 +47,7 @@ function addTradeOffChart(id, goal, index) {
     {name: 'frontier', colour: 'run', dash: 'solid', symbol: 'none', points: frontier},
     {name: 'limit', colour: 'bad', dash: 'dashed', symbol: 'none',
      points: [Math.min(...heights), Math.max(...heights)].map((y) => ({x: limit, y}))},
-  ].filter((one) => one.points.length);
+  ].filter((group) => group.points.length);
   const [writeX, writeY] = [figure, goal.objective].map((path) => goalWriter(goal, path));
   const nameAt = (x) => points.filter((p) => p.x === x).slice(0, 1).map((p) => `: ${designName(goal, p.design)}`);
   const hidden = all.length - points.length;
@@ -56,7 +56,7 @@ function addTradeOffChart(id, goal, index) {
     quantity: goalLabel(goal.objective),
     gist: `The condition is ${text}. ` +
       'The frontier joins the best designs for each limit that meet the other conditions.' +
-      (hidden ? ` Only in the table: ${plural(hidden, 'design')} over ${kMostFactor} times as far out.` : ''),
+      (hidden ? ` Only in the table: ${plural(hidden, 'design')} over ${kMaxFactor} times as far out.` : ''),
     key: series.map(({name, colour, symbol, dash, line}) =>
       (line === false ? {name, colour, symbol} : {name, colour, dash})),
     option: (colours) => pointsOption(colours, {
@@ -67,7 +67,7 @@ function addTradeOffChart(id, goal, index) {
 }
 
 function addTradeOff(goal) {
-  if (!goal.tightest.length || !goal.designs.some((one) => one.chosen)) return;
+  if (!goal.tightest.length || !goal.designs.some((design) => design.chosen)) return;
   const note = goal.total > goal.designs.length ?
     `These are the best ${count(goal.designs.length)} of ${count(goal.total)} designs.` : '';
   const order = goal.tightest.length > 1 ? 'The tightest condition is first. ' : '';
@@ -76,17 +76,18 @@ function addTradeOff(goal) {
 }
 
 function designTable(goal) {
-  const figureColumn = (path, place) => ({
-    head: capitalised(goal.requirements[place - 1]?.label ?? goalLabel(path)), number: true,
-    by: (one) => one.figures?.[place] ?? null,
-    cell: (one) => (one.figures ? goalWriter(goal, path)(one.figures[place]) : '–')});
-  const verdict = (one) => one.fault || one.verdict.replace('too close', 'too close to a limit for new seeds');
+  const figureColumn = (path, index) => ({
+    head: capitalised(goal.requirements[index - 1]?.label ?? goalLabel(path)), number: true,
+    by: (design) => design.figures?.[index] ?? null,
+    cell: (design) => (design.figures ? goalWriter(goal, path)(design.figures[index]) : '–')});
+  const verdict = (design) => design.fault || design.verdict.replace('too close', 'too close to a limit for new seeds');
   return sortableTable({
     caption: 'Designs, the best first (plan.csv has each run)', rows: goal.designs,
-    rowClass: (one) => (one.chosen ? 'own' : ''),
+    rowClass: (design) => (design.chosen ? 'own' : ''),
     columns: [
-      ...goal.axes.map((name, i) => ({head: word(name), cell: (one) => one.labels[i], by: (one) => one.labels[i]})),
-      ...[goal.objective, ...goal.requirements.map((one) => one.figure)].map(figureColumn),
-      {head: 'Seeds', number: true, cell: (one) => count(one.seeds), by: (one) => one.seeds},
+      ...goal.axes.map((name, i) => (
+        {head: word(name), cell: (design) => design.labels[i], by: (design) => design.labels[i]})),
+      ...[goal.objective, ...goal.requirements.map((requirement) => requirement.figure)].map(figureColumn),
+      {head: 'Seeds', number: true, cell: (design) => count(design.seeds), by: (design) => design.seeds},
       {head: 'Verdict', cell: verdict, by: verdict}]});
 }

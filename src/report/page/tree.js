@@ -8,7 +8,7 @@ const kTreeLoads = [{name: 'to its children', key: 'down', colour: 'run', symbol
 // The coordinator, the levels of aggregators from the top, and the miners.
 // `drawn` is the number of points that stand for a row's nodes.
 function treeRows() {
-  const kMostPoints = 16;
+  const kMaxPoints = 16;
   const levels = summary.tree.by_level.map((level, i) => ({
     name: `level ${i + 1}`, label: plural(level.aggregators, 'aggregator'), size: level.aggregators,
     children: level.most_children,
@@ -20,21 +20,22 @@ function treeRows() {
                  bytes: hub.bytes_to_nodes + hub.bytes_to_hub},
                 ...levels, {name: 'miners', label: plural(summary.miners, 'miner'), size: summary.miners}];
   const points = (size) =>
-    Math.max(2, Math.round(kMostPoints ** (Math.log(size) / Math.log(Math.max(2, summary.miners)))));
+    Math.max(2, Math.round(kMaxPoints ** (Math.log(size) / Math.log(Math.max(2, summary.miners)))));
   return rows.map((row) =>
-    ({...row, drawn: Math.min(row.size, summary.miners <= kMostPoints ? row.size : points(row.size))}));
+    ({...row, drawn: Math.min(row.size, summary.miners <= kMaxPoints ? row.size : points(row.size))}));
 }
 
 // The tree stands on the negative part of the axis, and the bars on the positive part.
 function treeOption(colours, rows) {
   const kLeft = -1.5, kWidth = 1.4;
-  const place = ({row, i}) => [kLeft + kWidth * (i + 0.5) / rows[row].drawn, row];
+  const positionOf = ({row, i}) => [kLeft + kWidth * (i + 0.5) / rows[row].drawn, row];
   const parentOf = ({row, i}) => ({row: row - 1, i: Math.floor(i * rows[row - 1].drawn / rows[row].drawn)});
   const points = rows.flatMap(({drawn}, row) => Array.from({length: drawn}, (_, i) => ({row, i})));
   const dots = (kept, symbolSize) =>
-    ({type: 'scatter', data: points.filter(kept).map(place), symbolSize, silent: true,
+    ({type: 'scatter', data: points.filter(kept).map(positionOf), symbolSize, silent: true,
       itemStyle: {color: colours.ink, opacity: 1}});
-  const hops = points.filter(({row}) => row > 0).flatMap((point) => [place(point), place(parentOf(point)), ['-', '-']]);
+  const hops = points.filter(({row}) => row > 0)
+      .flatMap((point) => [positionOf(point), positionOf(parentOf(point)), ['-', '-']]);
   return {
     ...baseOption(colours, {formatter: ({dataIndex}) =>
       hint(colours, rows[dataIndex].label,
