@@ -16,9 +16,9 @@ const kSettings = {
 function remarksOn(page, scripts) {
   const lines = scripts.flatMap((name) =>
     fs.readFileSync(`${kFolder}/${name}`, 'utf8').split('\n')
-      .map((text, i) => ({text, place: `${kFolder}/${name}:${i + 1}`})));
+      .map((text, i) => ({text, location: `${kFolder}/${name}:${i + 1}`})));
   return new Linter().verify(lines.map((line) => line.text).join('\n'), kSettings)
-    .map((remark) => `${lines[remark.line - 1].place}: in the page "${page}": ${remark.message}`);
+    .map((remark) => `${lines[remark.line - 1].location}: in the page "${page}": ${remark.message}`);
 }
 
 const pages = Object.entries(JSON.parse(fs.readFileSync(`${kFolder}/pages.json`, 'utf8')));
