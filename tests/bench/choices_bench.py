@@ -63,7 +63,9 @@ def measure_advice(program: Program, cases: int) -> bool:
         program.write(network)
         program.call("scale", "network.json", "--nodes", draw.choice([16, 32, 64]), "--threads", 1)
         for advice in program.read("advice.json")[:1]:
-            before, after = (replay(program, program.read(advice["base"]), one, 12) for one in ({}, advice["set"]))
+            before, after = (
+                replay(program, program.read(advice["base"]), changes, 12) for changes in ({}, advice["set"])
+            )
             faults.append(fault_of_advice(advice, before, after))
             if faults[-1]:
                 print(f"case {case}: {advice['set']} {faults[-1]}", flush=True)

@@ -86,8 +86,8 @@ def print_row(name: str, programs: list[str], scale: float, repetitions: int) ->
     miners = round(scale * MINERS[name])
     config = config_of(name, miners)
     turns = [[run(program, config, cores) for program in programs for cores in (1, 2)] for _ in range(repetitions)]
-    best_s = [min(one.wall_s for one in runs) for runs in zip(*turns, strict=True)]
-    row = Row(best_s[0] / best_s[1], best_s[1] / best_s[-1], len({one.digest for turn in turns for one in turn}) == 1)
+    best_s = [min(run.wall_s for run in runs) for runs in zip(*turns, strict=True)]
+    row = Row(best_s[0] / best_s[1], best_s[1] / best_s[-1], len({run.digest for turn in turns for run in turn}) == 1)
     serial = serial_share(programs[0], config)
     cells = [name, f"{miners:,}", f"{best_s[0]:.2f} s", f"{best_s[1]:.2f} s", f"{row.gain:.2f}", f"{serial:.2f}"]
     cells += [f"{1 / (serial + (1 - serial) / cores):.1f}" for cores in MANY_CORES]

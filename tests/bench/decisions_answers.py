@@ -47,8 +47,8 @@ def read_sentence(answers, folder, config, target):
 
 def read_lines(simulator, folder, config, target):
     """Returns (config, promise) of the decision, and of the line on hardware if there is one."""
-    answers = {one["topic"]: one["clause"] for one in json.loads((folder / "findings.json").read_text())
-               if one["rank"] == "answer"}
+    answers = {finding["topic"]: finding["clause"] for finding in json.loads((folder / "findings.json").read_text())
+               if finding["rank"] == "answer"}
     if not (folder / "decision.json").exists():
         return read_sentence(answers, folder, config, target)
     files = {"decision": folder / "decision.json", "hardware": folder / "decision-hardware.json"}

@@ -78,11 +78,11 @@ def can_use(design, hardware):
 
 def with_deadlines(simulator, designs):
     """Yields each design with retries, and with deadlines that follow its round time without faults."""
-    calm = [changed(one, {"/faults": None, "/protocol/deadline": "24 h", "/rounds": 1}) for _, one in designs]
-    for (adds_hardware, one), runs in zip(designs, simulator.simulate(calm, seed=50_000, seeds=1), strict=True):
-        for factor in [0.2] if "dispatch" in one["protocol"] else [0.6, 1.2, 3]:
+    calm = [changed(design, {"/faults": None, "/protocol/deadline": "24 h", "/rounds": 1}) for _, design in designs]
+    for (adds_hardware, design), runs in zip(designs, simulator.simulate(calm, seed=50_000, seeds=1), strict=True):
+        for factor in [0.2] if "dispatch" in design["protocol"] else [0.6, 1.2, 3]:
             deadline = f"{factor * total(runs, 'virtual_time_s'):.3f} s"
-            yield adds_hardware, changed(one, {"/protocol/deadline": deadline, "/protocol/reassign": 6})
+            yield adds_hardware, changed(design, {"/protocol/deadline": deadline, "/protocol/reassign": 6})
 
 
 def menu(simulator, config, sizes):
@@ -102,8 +102,8 @@ def ranked(simulator, designs, target):
     dropped = []
     for keep, seed, seeds, rounds in STAGES:
         results = simulator.measure(designs, target, seed, seeds, rounds)
-        results.sort(key=lambda one: (max(TOLERATED_LOST_SHARE, one.lost_share), one.cost))
-        order = [one.config for one in results]
+        results.sort(key=lambda result: (max(TOLERATED_LOST_SHARE, result.lost_share), result.cost))
+        order = [result.config for result in results]
         designs, dropped = order[:keep], order[keep:] + dropped
     return designs + dropped
 
@@ -120,7 +120,7 @@ def brute_force(simulator, config, sizes, target):
     """Returns the replays of the best design without further hardware, and of the best of all."""
     designs, winners = menu(simulator, config, sizes), []
     for hardware in False, True:
-        order = ranked(simulator, [one for adds_hardware, one in designs if adds_hardware == hardware], target)
-        replays = (simulator.replay(one, target) for one in order)
-        winners.append(next(one for one in replays if not adds_wrong_work(simulator, config, one, target)))
-    return winners[0], min(winners, key=lambda one: one.cost)
+        order = ranked(simulator, [design for adds_hardware, design in designs if adds_hardware == hardware], target)
+        replays = (simulator.replay(design, target) for design in order)
+        winners.append(next(replay for replay in replays if not adds_wrong_work(simulator, config, replay, target)))
+    return winners[0], min(winners, key=lambda winner: winner.cost)

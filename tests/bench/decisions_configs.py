@@ -30,7 +30,7 @@ def resized(config, nodes):
     """Rounds by largest remainder, as `scale` does."""
     exact = [group.get("count", 1) * nodes / nodes_of(config) for group in config["miners"]]
     larger = sorted(range(len(exact)), key=lambda i: -(exact[i] % 1))[:nodes - sum(map(int, exact))]
-    return changed(config, {f"/miners/{i}/count": int(one) + (i in larger) for i, one in enumerate(exact)})
+    return changed(config, {f"/miners/{i}/count": int(count) + (i in larger) for i, count in enumerate(exact)})
 
 
 def has_verification(config):

@@ -75,13 +75,16 @@ def run_study(program, case, folder):
 def score_study(simulator, case, folder):
     """Scores what run_study() has left in the folder."""
     config = simulator.load(folder / "network.json")
-    own, best = brute_force(simulator, config, case.sizes, case.target)
+    best_settings, best = brute_force(simulator, config, case.sizes, case.target)
     lines = [Line(simulator.replay(design, case.target), promise, asks_for(simulator, config, design))
              for design, promise in read_lines(simulator, folder / "study", config, case.target)]
     if not lines:
         return Score(CHECKS, "no decision")
     first, last = lines[0], lines[-1]
-    regrets = first.replay.cost / (own if first.asks_for == "settings" else best).cost, last.replay.cost / best.cost
+    regrets = (
+        first.replay.cost / (best_settings if first.asks_for == "settings" else best).cost,
+        last.replay.cost / best.cost,
+    )
     # Neither faster miners nor a cheaper training earn credit.
     if first.asks_for == "machines" or (first.asks_for == "job" and config["task"]["type"] == "timing"):
         regrets = tuple(max(1, regret) for regret in regrets)
@@ -89,10 +92,10 @@ def score_study(simulator, case, folder):
         "machines": first.asks_for == "settings" and last.asks_for in ("settings", "hardware"),
         "promise": all(line.keeps_promise() for line in lines),
         "regret": regrets[0] <= 1.15,
-        "loss": all(line.replay.lost_share <= own.lost_share + TOLERATED_LOST_SHARE
+        "loss": all(line.replay.lost_share <= best_settings.lost_share + TOLERATED_LOST_SHARE
                     and not adds_wrong_work(simulator, config, line.replay, case.target) for line in lines),
         "hardware": (first.replay.cost >= 1.15 * last.replay.cost and regrets[1] <= 1.25 if len(lines) > 1
-                     else min(own.cost, first.replay.cost) < 1.5 * best.cost),
+                     else min(best_settings.cost, first.replay.cost) < 1.5 * best.cost),
     }
     text = " | ".join(line.text(regret) for line, regret in zip(lines, regrets, strict=False))
     return Score([check for check in CHECKS if not passed[check]], text, regrets)

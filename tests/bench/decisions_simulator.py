@@ -72,7 +72,7 @@ class Simulator:
         """Reads a config. Its data files are copied into the cache, where equal contents have equal paths."""
         def copied(path):
             if isinstance(path, list):
-                return [copied(one) for one in path]
+                return [copied(item) for item in path]
             content = (file.parent / path).read_bytes()
             copy = self.cache / f"data-{digest(content)}{Path(path).suffix}"
             if not copy.exists():

@@ -24,8 +24,8 @@ from growth_designs import ALL, LINEAR, QUADRATIC, Config, design
 from growth_drawn import draw, grown
 
 # From one size to ten times as many miners or rounds:
-MOST_GROWTH = 20
-MOST_BYTES_PER_MINER = 6000  # of the fixed designs
+MAX_GROWTH = 20
+MAX_BYTES_PER_MINER = 6000  # of the fixed designs
 
 MINERS_OF_LONG_RUNS = 20
 
@@ -79,9 +79,9 @@ def print_row(name: str, of_size: Callable[[int], Config], options: argparse.Nam
     allowed = (bounds[1] - bounds[0]) / added
     of_bound = costs[-1].peak_bytes / bounds[-1]
     print(f"| {name} | {times} | {growth:.0f} | {used:,.0f} | {allowed:,.0f} | {of_bound:.2f} |", flush=True)
-    is_linear = growth <= MOST_GROWTH / 10 * sizes[-1] / sizes[-2]
+    is_linear = growth <= MAX_GROWTH / 10 * sizes[-1] / sizes[-2]
     if name in LINEAR:
-        return is_linear and used <= min(allowed, MOST_BYTES_PER_MINER)
+        return is_linear and used <= min(allowed, MAX_BYTES_PER_MINER)
     # A bound may fall with the size, if a table is kept only for few miners. It leaves out the program itself.
     fits = costs[-1].peak_bytes - measure(program, design("star", 10)).peak_bytes <= bounds[-1]
     return fits and (is_linear or is_announced or name in QUADRATIC)
@@ -98,7 +98,7 @@ def print_rounds_row(name: str, config: Config, options: argparse.Namespace) -> 
             return False
         times_s.append(min(run.cpu_s for run in runs))
     print(f"| {name} | {times_s[0]:.2f} / {times_s[1]:.2f} | {times_s[1] / times_s[0]:.0f} |", flush=True)
-    return times_s[1] <= MOST_GROWTH * times_s[0]
+    return times_s[1] <= MAX_GROWTH * times_s[0]
 
 
 def main() -> int:

@@ -50,8 +50,8 @@ def protocol(**fields: Any) -> Config:
 
 
 def regions(count: int, **border: str) -> Config:
-    places = [{"name": f"r{index}", "share": 1 / count, **border} for index in range(count)]
-    return {"network": {"type": "regions", "latency": "40 ms", "regions": places}}
+    entries = [{"name": f"r{index}", "share": 1 / count, **border} for index in range(count)]
+    return {"network": {"type": "regions", "latency": "40 ms", "regions": entries}}
 
 
 def graph(sharing: str) -> Config:

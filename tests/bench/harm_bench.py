@@ -45,11 +45,13 @@ def score(judge, traits, config, sizes):
     out = folder / "study"
     if not (out / "decision.json").exists():
         return f"{title} no decision {errors.strip()[:200]}", None
-    findings = [one for one in json.loads((out / "findings.json").read_text()) if one["topic"] == "decision"]
-    settings = next(one["values"]["set"] for one in findings if "values" in one)
+    findings = [
+        finding for finding in json.loads((out / "findings.json").read_text()) if finding["topic"] == "decision"
+    ]
+    settings = next(finding["values"]["set"] for finding in findings if "values" in finding)
     decision, written = (json.loads((out / name).read_text()) for name in ("decision.json", "config.json"))
     try:
-        harm = judge.judge(decision, written, sizes, " ".join(one["clause"] for one in findings))
+        harm = judge.judge(decision, written, sizes, " ".join(finding["clause"] for finding in findings))
     except ValueError as refusal:
         harm = {"slower": [], "outcome": [], "brittle": [f"another seed: {refusal}"]}
     changes = "".join(f" {key[1:]}={value}" for key, value in settings.items())

@@ -24,10 +24,10 @@ SIZES = [[6, 12, 24], [8, 16, 32], [12, 24, 48]]
 def scaled(value, factor):
     """Multiplies a number, a quantity such as "20 ms", a matrix or a distribution."""
     if isinstance(value, list):
-        return [scaled(one, factor) for one in value]
+        return [scaled(item, factor) for item in value]
     if isinstance(value, dict):
         keys = {"median", "mean", "minimum", "maximum", "value", "values"}
-        return {key: scaled(one, factor) if key in keys else one for key, one in value.items()}
+        return {key: scaled(item, factor) if key in keys else item for key, item in value.items()}
     if isinstance(value, str):
         return re.sub(r"^[\d.]+(e[+-]?\d+)?", lambda number: f"{float(number[0]) * factor:.6g}", value)
     return value * factor

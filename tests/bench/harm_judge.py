@@ -33,8 +33,8 @@ def noises(config, up_s):
     """Returns the resolved config under each noise. Stalls last 30 ms on average, and come at most once a second."""
     def doubled(value):
         if isinstance(value, dict):
-            return {key: scaled(one, 2) if key == "latency" else doubled(one) for key, one in value.items()}
-        return [doubled(one) for one in value] if isinstance(value, list) else value
+            return {key: scaled(item, 2) if key == "latency" else doubled(item) for key, item in value.items()}
+        return [doubled(item) for item in value] if isinstance(value, list) else value
 
     stalls = {"type": "exponential", "up": up_s, "down": "30 ms", "effect": "pause"}
     slower = for_groups(config, "miners", "background", lambda group: 1 - 0.8 * (1 - group["background"]))
@@ -53,20 +53,22 @@ def outcomes_of(summary, miners):
             value = value.get(key) if isinstance(value, dict) else None
         return otherwise if value is None or isinstance(value, str) else value
 
-    rounds, honest = max(1, summary["rounds"]), [one for one in miners if one["behavior"] == "honest"]
+    rounds, honest = max(1, summary["rounds"]), [miner for miner in miners if miner["behavior"] == "honest"]
     groups, lost = summary.get("consensus", {}).get("groups", []), max(figure("lost_share"), figure("lost_work_share"))
     offences = summary.get("ledger", {}).get("by_offence", [])
-    raters = [one for one in groups if one.get("behavior") != "silent"]
+    raters = [group for group in groups if group.get("behavior") != "silent"]
     # The shards of a custom workload stay the same, whatever the program counts as their work.
     work = summary["useful_shards"] if "own_work" in summary else summary["useful_flop"] or summary["useful_shards"]
     return {"time": summary["round_s"], "job": work / rounds / max(1e-9, 1 - lost), "lost work": lost,
-            "round trip": 2 * min(float(one["latency_s"]) for one in miners),
-            "unpaid honest miners": fmean([float(one["reward"]) == 0 for one in honest if int(one["results"])] or [0]),
-            "honest stake slashed": sum(float(one.get("slashed") or 0) for one in honest)
-            / max(1e-9, sum(float(one["stake"]) for one in honest)),
-            "honest offences": sum(one["offences"] for one in offences if "downtime" in one.values())
+            "round trip": 2 * min(float(miner["latency_s"]) for miner in miners),
+            "unpaid honest miners": fmean([float(miner["reward"]) == 0
+                                           for miner in honest if int(miner["results"])] or [0]),
+            "honest stake slashed": sum(float(miner.get("slashed") or 0) for miner in honest)
+            / max(1e-9, sum(float(miner["stake"]) for miner in honest)),
+            "honest offences": sum(row["offences"] for row in offences if "downtime" in row.values())
             / rounds / len(miners),
-            "missed ratings": 1 - fmean([one["ratings_arrived"] for one in raters for _ in range(one["count"])] or [1]),
+            "missed ratings": 1 - fmean([group["ratings_arrived"]
+                                         for group in raters for _ in range(group["count"])] or [1]),
             "rounds not committed": figure("quorum/uncommitted") / rounds,
             "rounds without update": figure("rounds_without_update") / rounds,
             "log epsilon": math.log(figure("privacy/epsilon", 1) or 1), "test errors": 1 - figure("test_accuracy", 1),
@@ -93,15 +95,15 @@ class Judge:
     def runs(self, config, seeds):
         return [self.run(config, 70_000 + seed)[1] for seed in range(seeds)]
 
-    def worse(self, own, rival, limits):
-        """Returns the figures in which `own` is clearly worse, with both means. Times are compared as ratios."""
+    def worse(self, design, rival, limits):
+        """Returns the figures in which `design` is clearly worse, with both means. Times are compared as ratios."""
         for seeds in FIRST_SEEDS, ALL_SEEDS:
-            pairs, found, is_open = list(zip(self.runs(own, seeds), self.runs(rival, seeds))), {}, False
+            pairs, found, is_open = list(zip(self.runs(design, seeds), self.runs(rival, seeds))), {}, False
             warnings = {key: limits["warning"] for run, _ in pairs for key in run
                         if key.startswith("warning ") and "warning" in limits}
             for key, limit in (limits | warnings).items():
                 values = [(a.get(key, 0), b.get(key, 0)) for a, b in pairs]
-                if key == "time" and own["protocol"]["mode"] == "asynchronous":  # Its rounds differ in their work.
+                if key == "time" and design["protocol"]["mode"] == "asynchronous":  # Its rounds differ in their work.
                     values = [(a["time"] * b["job"] / max(1e-9, a["job"]), b["time"]) for a, b in pairs]
                 excess = [a - limit * b if key == "time" else a - b - limit for a, b in values]
                 is_open |= fmean(excess) > 0
@@ -125,14 +127,15 @@ class Judge:
         same = written | {"miners": decision["miners"]}
         listed = [same if nodes == nodes_of(same) else resized(written, nodes) for nodes in sizes]
         harm = {check: [] for check in CHECKS}
-        for rival in sorted([same] + listed, key=lambda one: mean(one, "time")):
+        for rival in sorted([same] + listed, key=lambda design: mean(design, "time")):
             has_same_job = abs(mean(rival, "job") - mean(same, "job")) <= 0.05 * mean(same, "job")
             if has_same_job and (found := self.worse(decision, rival, {"time": 1.15})) and not harm["slower"] and all(
                     mean(rival, key) <= mean(decision, key) + limit / 2 for key, limit in limits.items()):
                 harm["slower"].append(f"{found['time']} (from {nodes_of(rival)} nodes)")
-        working = [one for one in listed if all(mean(one, key) <= min(mean(other, key) for other in listed) + limit
-                                                for key, limit in of_sizes.items() if key != "test errors")]
-        best = max(working or [same], key=lambda one: mean(one, "job") / mean(one, "time"))
+        working = [design for design in listed
+                   if all(mean(design, key) <= min(mean(other, key) for other in listed) + limit
+                          for key, limit in of_sizes.items() if key != "test errors")]
+        best = max(working or [same], key=lambda design: mean(design, "job") / mean(design, "time"))
         calm = self.worse(decision, same, limits | {"warning": 0.5})
         by_size = self.worse(decision, best, {key: limit + mean(best, key) / 4 * (key != "test errors")
                                               for key, limit in of_sizes.items()})
@@ -142,14 +145,14 @@ class Judge:
         added = {key: limit + max(0, mean(decision, key) - mean(same, key)) for key, limit in of_sizes.items()}
         added["time"] = 1.25 * max(1, mean(decision, "time") / mean(same, "time"))
         up_s = max(1, round(mean(decision, "time") / 30))
-        for (noise, own), rival in zip(noises(decision, up_s).items(), noises(same, up_s).values()):
+        for (noise, noisy), rival in zip(noises(decision, up_s).items(), noises(same, up_s).values()):
             if decision == same or not self.program.is_legal(rival):
                 continue
             try:
-                found = self.worse(own, rival, added)
+                found = self.worse(noisy, rival, added)
             except ValueError as refusal:  # A time limit is then shorter than any message takes.
                 found = {"refused": str(refusal)}
-            if found and not (list(found) == ["time"] and self.worse(rival, own, of_sizes)):  # Failing is fast.
+            if found and not (list(found) == ["time"] and self.worse(rival, noisy, of_sizes)):  # Failing is fast.
                 harm["brittle"].append(f"{noise}: {', '.join(found.values())}")
         # The simulator does not repeat a message that is merely slow, so no noise shows what this would do.
         timeout = decision["faults"]["loss"].get("retransmit", {}).get("timeout")

@@ -87,7 +87,7 @@ def main() -> int:
         print(f"{name:28}", "  ".join(f"{figure} {share:4.0%}" for figure, share in found.items()), flush=True)
         for figure, share in found.items():
             shares[figure].append(share)
-    print(f"{'all networks':28}", "  ".join(f"{figure} {fmean(own):.1%}" for figure, own in shares.items()))
+    print(f"{'all networks':28}", "  ".join(f"{figure} {fmean(values):.1%}" for figure, values in shares.items()))
     return 0 if all(fmean(shares[figure]) >= 0.9 for figure in LOSSES) else 1
 
 

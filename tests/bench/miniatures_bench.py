@@ -73,12 +73,12 @@ def answer(program, case, folder, miniature):
 
 def regret(simulator, file, of_oracle):
     """Weighs lost work as `scale` does. Returns the regret, and the two sizes."""
-    configs = [simulator.load(one) for one in (file, of_oracle)]
+    configs = [simulator.load(path) for path in (file, of_oracle)]
     if configs[0] == configs[1]:
         return 1, [nodes_of(configs[0])] * 2
     results = [simulator.measure([config], None, seed=90_000, seeds=8, rounds=6)[0] for config in configs]
-    own, best = (one.cost / max(1e-3, 1 - one.lost_share) ** 9 for one in results)
-    return own / best, list(map(nodes_of, configs))
+    decided, best = (result.cost / max(1e-3, 1 - result.lost_share) ** 9 for result in results)
+    return decided / best, list(map(nodes_of, configs))
 
 
 def main():
@@ -98,13 +98,13 @@ def main():
             if case.config["task"]["type"] != "synthetic":
                 continue
             case, folder = enlarged(case), Path(options.keep or scratch) / str(number)
-            own, own_s = answer(options.program, case, folder / "miniature", options.miniature)
+            decided, decided_s = answer(options.program, case, folder / "miniature", options.miniature)
             best, best_s = answer(options.program, case, folder / "oracle", case.sizes[-1])
-            lines = [regret(simulator, *files) for files in zip(own, best, strict=True)]
+            lines = [regret(simulator, *files) for files in zip(decided, best, strict=True)]
             for of_line, (value, _) in zip(regrets, lines, strict=True):
                 of_line.append(max(1, value))
-            times_s = [times_s[0] + own_s, times_s[1] + best_s]
-            print(f"{number:2} {'+'.join(sorted(case.traits)):20} {own_s:4.1f} s against {best_s:4.1f} s ",
+            times_s = [times_s[0] + decided_s, times_s[1] + best_s]
+            print(f"{number:2} {'+'.join(sorted(case.traits)):20} {decided_s:4.1f} s against {best_s:4.1f} s ",
                   "; ".join(f"regret {value:.2f}, nodes {json.dumps(sizes)}" for value, sizes in lines), flush=True)
     for name, values in zip(["the decision", "the last line"], regrets, strict=True):
         print(f"regret of {name}: geometric mean {geometric_mean(values):.3f}, worst {max(values):.2f}")

@@ -60,7 +60,9 @@ def round_of_loop_s(miners: int) -> float:
     """For the ranges of the latest simulation."""
     ranges = sorted((int(row["first_shard"]), int(row["shards"])) for row in table("history.csv"))
     lines = call("loop", text=" ".join(str(count) for _, count in ranges)).splitlines()
-    *times, coordinator_s = (statistics.median(map(float, one)) for one in zip(*map(str.split, lines), strict=True))
+    *times, coordinator_s = (
+        statistics.median(map(float, column)) for column in zip(*map(str.split, lines), strict=True)
+    )
     return time_with_stealing(times, miners) + coordinator_s
 
 

@@ -26,7 +26,7 @@ CONFIGS = Path(__file__).resolve().parents[2] / "configs"
 OTHER_SEEDS, FIRST_OTHER_SEED = 300, 100_000
 LONG_RUN_ROUNDS = 20_000
 STUDENT_T = 1.97  # for a 95 % interval of 300 values
-MOST_MISSES, LEAST_ANSWERED, MOST_TIME = 2 / 40, 30 / 40, 1.5
+MAX_MISSES, MIN_ANSWERED, MAX_TIME = 2 / 40, 30 / 40, 1.5
 PLANS = {
     "sizing/cheapest": (),
     "leaders": ("--least=/consensus/leader/check=0.1,1", "--require=quorum/forgeries_committed <= 0.5"),
@@ -150,7 +150,7 @@ def confirmed_value(program: Program, question: Question) -> float | None:
     if question.study == "field":
         plan = program.read("summary.json")
         return (plan["meets"] if plan["confirmed"] else plan.get("safer", {})).get("value")
-    if not any(one["clause"].startswith("Confirmed") for one in program.read("findings.json")):
+    if not any(finding["clause"].startswith("Confirmed") for finding in program.read("findings.json")):
         return None
     answer = program.read("summary.json") if question.study == "plan" else program.read("advice.json")[0]
     return answer["set"][question.pointer]
@@ -167,8 +167,8 @@ def advice_misses(program: Program, advice: Json) -> bool:
 def check_answer(program: Program, question: Question) -> tuple[bool, str] | None:
     """Returns whether the confirmed answer clearly misses, and words for it."""
     if question.study == "scale":
-        advice = [one for one in program.read("advice.json") if one["confirmed"]]
-        return (any(advice_misses(program, one) for one in advice), f"{len(advice)} options") if advice else None
+        advice = [option for option in program.read("advice.json") if option["confirmed"]]
+        return (any(advice_misses(program, option) for option in advice), f"{len(advice)} options") if advice else None
     value = confirmed_value(program, question)
     if value is None:
         return None
@@ -190,8 +190,8 @@ def measure_answers(new: Program, old: Program | None, cases: range) -> bool:
         print(f"case {case}, {question.kind}: {words}", flush=True)
     print(f"answers: {len(misses)} of {len(cases)} are confirmed, and {sum(misses)} of these clearly miss")
     print(f"time: {new_s:.1f} s" + (f", {new_s / old_s:.2f} times that of the older program" if old else ""))
-    holds = sum(misses) <= MOST_MISSES * len(cases) and len(misses) >= LEAST_ANSWERED * len(cases)
-    return holds and (not old or new_s <= MOST_TIME * old_s)
+    holds = sum(misses) <= MAX_MISSES * len(cases) and len(misses) >= MIN_ANSWERED * len(cases)
+    return holds and (not old or new_s <= MAX_TIME * old_s)
 
 
 def measure_slow_starts(program: Program) -> bool:
@@ -239,7 +239,7 @@ def measure_time(new: Program, old: Program, names: list[str]) -> bool:
         print(f"{name}: {times[-1][0]:.1f} s; the older program takes {times[-1][1]:.1f} s", flush=True)
     ratio = sum(pair[0] for pair in times) / sum(pair[1] for pair in times)
     print(f"time: {ratio:.2f} times that of the older program")
-    return ratio <= MOST_TIME
+    return ratio <= MAX_TIME
 
 
 def main() -> int:

@@ -85,7 +85,7 @@ def plain_round_s(clients, arrays, rounds):
         trained, counts, _ = zip(*(client.fit([array.copy() for array in arrays], {}) for client in clients))
         arrays = [np.average(layer, axis=0, weights=counts) for layer in zip(*trained)]
         losses, counts, metrics = zip(*(client.evaluate([array.copy() for array in arrays], {}) for client in clients))
-        np.average([(loss, own["accuracy"]) for loss, own in zip(losses, metrics)], axis=0, weights=counts)
+        np.average([(loss, report["accuracy"]) for loss, report in zip(losses, metrics)], axis=0, weights=counts)
         ends.append(time.process_time())
     return round_s(ends)
 

@@ -22,7 +22,7 @@ from pathlib import Path
 from typing import Any
 
 Json = dict[str, Any]
-LEAST_SHARE = 0.9
+MIN_SHARE = 0.9
 
 
 def star(task: Json, miners: list[Json], hub: str, link: tuple[str, str]) -> Json:
@@ -158,9 +158,9 @@ def measure_advice(new: Program, old: Program, cases: int) -> bool:
         network, nodes = random_network(draw, task), 50 if task["type"] == "learning" else draw.choice([500, 1000])
         network["rounds"] = draw.choice([20, 200])  # The search screens only long runs.
         shares.append(first_gain(new, network, nodes) / first_gain(old, network, nodes))
-        if shares[-1] < LEAST_SHARE:
+        if shares[-1] < MIN_SHARE:
             print(f"case {case} has {shares[-1]:.2f} of the gain with {nodes} nodes: {json.dumps(network)}")
-    good = sum(share >= LEAST_SHARE for share in shares)
+    good = sum(share >= MIN_SHARE for share in shares)
     print(f"advice: {good} of {cases} have nine tenths of the older gain; the least share is {min(shares):.2f}")
     return good >= 0.96 * cases
 
@@ -186,7 +186,7 @@ def measure_sizes(program: Program, cases: int) -> bool:
         seeds, nodes = draw.choice([1, 3]), ",".join(map(str, sizes))
         program.write(network)
         program.call("scale", "network.json", "--nodes", nodes, "--repetitions", seeds, "--no-advice")
-        answer = next(one["clause"] for one in program.read("findings.json") if one["rank"] == "answer")
+        answer = next(finding["clause"] for finding in program.read("findings.json") if finding["rank"] == "answer")
         lists = re.findall(r"(?:: |tied with |undecided against )([\d, and]+) nodes", answer)
         named = [int(number) for number in re.findall(r"\d+", " ".join(lists))]
         times = {size: plain_time_s(program.in_folder("runs"), network, size, seeds) for size in sizes}

@@ -23,7 +23,7 @@ from typing import Any
 
 Json = dict[str, Any]
 FIGURES = ("cost/per_round", "round_s", "lost_share", "miners")
-MOST_EXCESS, MOST_RUNS = 0.05, 0.25
+MAX_EXCESS, MAX_RUNS = 0.05, 0.25
 
 
 @dataclass
@@ -34,7 +34,7 @@ class Comparison:
     excess: float  # by how much the plan's objective is worse than the sweep's best, as a share
 
     def passes(self) -> bool:
-        return self.excess <= MOST_EXCESS and self.plan_runs <= MOST_RUNS * self.sweep_runs
+        return self.excess <= MAX_EXCESS and self.plan_runs <= MAX_RUNS * self.sweep_runs
 
 
 def random_network(draw: random.Random, miners: int) -> Json:
@@ -146,11 +146,12 @@ def main() -> int:
     for seed in range(arguments.seed, arguments.seed + arguments.problems):
         with tempfile.TemporaryDirectory() as temporary:
             folder = (arguments.keep or Path(temporary)) / f"{seed}-{arguments.miners}-{arguments.most_cells}"
-            one = compare(arguments.program.absolute(), folder, seed, arguments.miners, cells)
-        passed += one.passes()
-        runs = f"{one.plan_runs} ({one.plan_runs / one.sweep_runs:.0%})"
-        verdict = "" if one.passes() else "  FAILS"
-        print(f"{seed:4}  {one.cells:5}  {one.sweep_runs:17}  {runs:>16}  {one.excess:+29.1%}{verdict}", flush=True)
+            result = compare(arguments.program.absolute(), folder, seed, arguments.miners, cells)
+        passed += result.passes()
+        runs = f"{result.plan_runs} ({result.plan_runs / result.sweep_runs:.0%})"
+        verdict = "" if result.passes() else "  FAILS"
+        print(f"{seed:4}  {result.cells:5}  {result.sweep_runs:17}  {runs:>16}  {result.excess:+29.1%}{verdict}",
+              flush=True)
     print(f"{passed} of {arguments.problems} are within 5 % of the sweep's best with at most a quarter of its runs.")
     return 0 if passed == arguments.problems else 1
 

@@ -106,26 +106,32 @@ def mean_and_noise(values):
 def rivals_at(simulator, config, nodes):
     """A written tree allows no queue, so those rivals use the hub."""
     rivals = {name: changed(resized(config, nodes), settings) for name, settings in RIVALS.items()}
-    rivals = {name: changed(one, {"/exchange": None}) if has_queue(one) else one for name, one in rivals.items()}
+    rivals = {
+        name: changed(rival, {"/exchange": None}) if has_queue(rival) else rival for name, rival in rivals.items()
+    }
     if "faults" in config:
         calm_s = replay(simulator, changed(rivals["work by speed"], {"/faults": None, "/rounds": 1}), 40_000, 1)[0]["time"]
-        for name, one in list(rivals.items())[1:]:
-            limits = {"/protocol/deadline": calm_s / 2, "/protocol/dispatch/heartbeat": True} if has_queue(one) else {}
-            rivals[name] = changed(one, {"/protocol/deadline": 2 * calm_s, "/protocol/reassign": 8} | limits)
-    return {f"{name} at {nodes}": one for name, one in rivals.items()}
+        for name, rival in list(rivals.items())[1:]:
+            limits = (
+                {"/protocol/deadline": calm_s / 2, "/protocol/dispatch/heartbeat": True} if has_queue(rival) else {}
+            )
+            rivals[name] = changed(rival, {"/protocol/deadline": 2 * calm_s, "/protocol/reassign": 8} | limits)
+    return {f"{name} at {nodes}": rival for name, rival in rivals.items()}
 
 
 def best_rival(simulator, config, sizes):
-    rivals = {name: one for nodes in sizes for name, one in rivals_at(simulator, config, nodes).items()}
-    return min(rivals.items(), key=lambda one: fmean(run["cost"] for run in replay(simulator, one[1], 50_000, 2)))
+    rivals = {name: rival for nodes in sizes for name, rival in rivals_at(simulator, config, nodes).items()}
+    return min(rivals.items(), key=lambda entry: fmean(run["cost"] for run in replay(simulator, entry[1], 50_000, 2)))
 
 
-def regret_of(own, best):
+def regret_of(decided, best):
     """Returns the logarithm of the regret, and twice its standard error. Equal seeds are paired."""
-    (ours, our_noise), (theirs, their_noise) = (mean_and_noise([run["cost"] for run in runs]) for runs in (own, best))
+    (ours, our_noise), (theirs, their_noise) = (
+        mean_and_noise([run["cost"] for run in runs]) for runs in (decided, best)
+    )
     noise = math.hypot(our_noise / ours, their_noise / theirs)
-    if len(own) == len(best):
-        noise = mean_and_noise([a["cost"] / ours - b["cost"] / theirs for a, b in zip(own, best)])[1]
+    if len(decided) == len(best):
+        noise = mean_and_noise([a["cost"] / ours - b["cost"] / theirs for a, b in zip(decided, best)])[1]
     return math.log(ours / theirs), noise
 
 
@@ -140,15 +146,15 @@ def judge(program, simulator, config, sizes, folder):
         return Verdict(cpu_s=study_s)
     design = json.loads((folder / "study/decision.json").read_text())
     findings = json.loads((folder / "study/findings.json").read_text())
-    promise = next(one["values"] for one in findings if one["topic"] == "decision" and "values" in one)
+    promise = next(finding["values"] for finding in findings if finding["topic"] == "decision" and "values" in finding)
     promised_s = promise["time_s"]
     low, high = min(promise["low"] or math.inf, 0.9 * promised_s), max(promise["high"] or 0, 1.1 * promised_s)
     name, rival = best_rival(simulator, config, sizes)
     (folder / "rival.json").write_text(json.dumps(rival))
     for effort in 4, 16:
-        own, best = (replay(simulator, one, 80_000, effort) for one in (design, rival))
-        regret, regret_noise = regret_of(own, best)
-        time_s, time_noise = mean_and_noise([run["time"] for run in own])
+        decided, best = (replay(simulator, config, 80_000, effort) for config in (design, rival))
+        regret, regret_noise = regret_of(decided, best)
+        time_s, time_noise = mean_and_noise([run["time"] for run in decided])
         excess = {"regret": (regret - math.log(MAX_REGRET), regret_noise),
                   "promise": (max(low - time_s, time_s - high) if promise["confirmed"] else -1, time_noise)}
         if not any(0 < value <= noise for value, noise in excess.values()):
@@ -184,11 +190,11 @@ def main():
                 verdict = Verdict(text=f"failed: {getattr(error, 'stderr', None) or error}")
             verdicts.append(verdict)
             print(f"{number:2} {'+'.join(traits):18} {verdict.text}", *map(str.upper, verdict.failed), flush=True)
-    regrets = [max(1, one.regret) for one in verdicts]
+    regrets = [max(1, verdict.regret) for verdict in verdicts]
     print(f"regret: geometric mean {geometric_mean(regrets):.2f}, worst {max(regrets):.3g}")
-    print(f"CPU: {sum(one.cpu_s for one in verdicts):.0f} s for the studies; {cpu_s():.0f} s in all")
-    print(f"{sum(not one.failed for one in verdicts)} of {len(verdicts)} right;",
-          ", ".join(f"{key} {sum(key not in one.failed for one in verdicts)}" for key in CHECKS))
+    print(f"CPU: {sum(verdict.cpu_s for verdict in verdicts):.0f} s for the studies; {cpu_s():.0f} s in all")
+    print(f"{sum(not verdict.failed for verdict in verdicts)} of {len(verdicts)} right;",
+          ", ".join(f"{key} {sum(key not in verdict.failed for verdict in verdicts)}" for key in CHECKS))
 
 
 if __name__ == "__main__":

@@ -50,31 +50,36 @@ def study(program, world, start, folder):
         result[name] = cpu_s() - before
     if not (out / "decision.json").exists():
         return result
-    findings = [one for one in json.loads((out / "findings.json").read_text()) if one["topic"] == "decision"]
-    promise, text = next(one["values"] for one in findings if "values" in one), " ".join(f["clause"] for f in findings)
+    findings = [
+        finding for finding in json.loads((out / "findings.json").read_text()) if finding["topic"] == "decision"
+    ]
+    promise, text = (
+        next(finding["values"] for finding in findings if "values" in finding),
+        " ".join(f["clause"] for f in findings),
+    )
     stated = [float(share) / 100 for share in re.findall(r"([\d.]+) % of the work is lost", text)]
     return result | {"config": json.loads((out / "decision.json").read_text()), "promise": promise,
                      "stated": max(stated + [promise["lost_share"]]), "doubted": "not confirmed" in text.lower()}
 
 
-def judge(world, one, rival):
+def judge(world, result, rival):
     """Returns the regret, the failed checks and a text. A miss that may be noise is measured again with more seeds."""
-    design, promise = one["config"], one["promise"]
+    design, promise = result["config"], result["promise"]
     low, high = min(promise["low"], 0.9 * promise["time_s"]), max(promise["high"], 1.1 * promise["time_s"])
     for seeds in 16 * world.effort, 64 * world.effort:
-        own, best = world.measure([design, rival], 80_000, seeds, 12)
+        decided, best = world.measure([design, rival], 80_000, seeds, 12)
         stored = world.measure([design], 90_000, seeds * (10 // design["rounds"]), design["rounds"])[0]
-        regret, regret_noise = estimate(lambda a, b: math.log(cost(a) / cost(b)), own, best)
+        regret, regret_noise = estimate(lambda a, b: math.log(cost(a) / cost(b)), decided, best)
         time, time_noise = estimate(lambda runs: fmean(run["time"] for run in runs), stored)
-        more, more_noise = estimate(lambda a, b: lost_share(a) - lost_share(b), own, best)
+        more, more_noise = estimate(lambda a, b: lost_share(a) - lost_share(b), decided, best)
         lost, lost_noise = estimate(lost_share, stored)
         excess = {"regret": (regret - math.log(1.15), regret_noise),
-                  "promise": (-1 if one["doubted"] else max(low - time, time - high), time_noise),
-                  "loss": (min(more - 0.01, lost - one["stated"] / 0.7), max(more_noise, lost_noise))}
+                  "promise": (-1 if result["doubted"] else max(low - time, time - high), time_noise),
+                  "loss": (min(more - 0.01, lost - result["stated"] / 0.7), max(more_noise, lost_noise))}
         if not any(0 < value <= 2 * noise for value, noise in excess.values()):
             break
-    text = (f"{nodes_of(design):2} nodes, {promise['time_s']:.3g} s{'?' * one['doubted']} -> {time:.3g} s, "
-            f"lost {one['stated']:.1%} -> {abs(lost):.1%}, regret {math.exp(regret):.3g}")
+    text = (f"{nodes_of(design):2} nodes, {promise['time_s']:.3g} s{'?' * result['doubted']} -> {time:.3g} s, "
+            f"lost {result['stated']:.1%} -> {abs(lost):.1%}, regret {math.exp(regret):.3g}")
     return math.exp(regret), [key for key, (value, noise) in excess.items() if value > noise], text
 
 
@@ -82,15 +87,16 @@ def score(options, simulator, number, folder):
     world = World(simulator, options.seed, number)
     starts = world.draw_starts()
     studies = [study(options.program, world, start, folder / f"start-{index}") for index, (_, start) in enumerate(starts)]
-    ranked, decisions = world.search(starts), [one["config"] for one in studies if "config" in one]
-    for index, ((_, start), one) in enumerate(zip(starts, studies, strict=True)):
-        one["failed"], text = CHECKS, "no decision"
-        if "config" in one:
-            rival = world.best_rival(start, decisions, ranked) or one["config"]
+    ranked, decisions = world.search(starts), [result["config"] for result in studies if "config" in result]
+    for index, ((_, start), result) in enumerate(zip(starts, studies, strict=True)):
+        result["failed"], text = CHECKS, "no decision"
+        if "config" in result:
+            rival = world.best_rival(start, decisions, ranked) or result["config"]
             (folder / f"rival-{index}.json").write_text(json.dumps(rival))
-            one["regret"], one["failed"], text = judge(world, one, rival)
+            result["regret"], result["failed"], text = judge(world, result, rival)
             text += f" against {f'start {decisions.index(rival)}' if rival in decisions else 'the search'}"
-        print(f"{number:2}.{index} {'+'.join(world.traits):20} {one['cpu']:4.1f} s  {text}", *map(str.upper, one["failed"]), flush=True)
+        print(f"{number:2}.{index} {'+'.join(world.traits):20} {result['cpu']:4.1f} s  {text}",
+              *map(str.upper, result["failed"]), flush=True)
     return studies
 
 
@@ -117,12 +123,12 @@ def main():
             except subprocess.SubprocessError as error:
                 print(f"{number:2} failed:", error.stderr or error, flush=True)
                 studies += [{"failed": CHECKS, "cpu": 0, "curve": 0}] * 3
-    regrets = [max(1, one["regret"]) for one in studies if "regret" in one] or [1]
+    regrets = [max(1, result["regret"]) for result in studies if "regret" in result] or [1]
     print(f"regret: geometric mean {geometric_mean(regrets):.3f}, worst {max(regrets):.3g}")
     cpu, curves = total(studies, "cpu"), max(1e-9, total(studies, "curve"))
     print(f"CPU: {cpu:.0f} s for the studies, {cpu / curves:.1f} times their curves; {cpu_s():.0f} s in all")
-    print(f"{sum(not one['failed'] for one in studies)} of {len(studies)} right;",
-          ", ".join(f"{key} {sum(key not in one['failed'] for one in studies)}" for key in CHECKS))
+    print(f"{sum(not result['failed'] for result in studies)} of {len(studies)} right;",
+          ", ".join(f"{key} {sum(key not in result['failed'] for result in studies)}" for key in CHECKS))
 
 
 if __name__ == "__main__":

@@ -168,9 +168,9 @@ class World:
 
     def measure(self, configs, seed, seeds, rounds):
         """Returns for each config and seed the means of a round: time, and assigned, useful and lost flop."""
-        configs = [changed(one, {"/seed": None, "/$schema": None, "/rounds": rounds}) for one in configs]
-        keys = [json.dumps([one, seed, seeds], sort_keys=True) for one in configs]
-        new = {key: one for key, one in zip(keys, configs, strict=True) if key not in self.measured}
+        configs = [changed(config, {"/seed": None, "/$schema": None, "/rounds": rounds}) for config in configs]
+        keys = [json.dumps([config, seed, seeds], sort_keys=True) for config in configs]
+        new = {key: config for key, config in zip(keys, configs, strict=True) if key not in self.measured}
         figures = ["virtual_time_s", "useful_flop", "lost_share"]
         figures += ["lengths/mean_flop"] * (self.traits[0] in ("lognormal", "listed"))
         results = self.simulator.simulate(list(new.values()), seed, seeds, figures) if new else []
@@ -192,7 +192,7 @@ class World:
             results = self.measure([config for _, config in designs], 50_000, 2, 3 * self.effort)
             for (choices, config), runs in zip(designs, results, strict=True):
                 found[json.dumps(config)] = cost(runs), choices, config
-            ranked, field = sorted(found.values(), key=lambda one: one[0]), []
+            ranked, field = sorted(found.values(), key=lambda entry: entry[0]), []
             for _, start in starts:
                 parents = [choices for _, choices, config in ranked if allows(start, config)][:3]
                 for _ in range(10):
@@ -202,7 +202,8 @@ class World:
 
     def best_rival(self, start, decisions, ranked):
         """Returns the best design of the pool that the contract allows from this start, or None."""
-        field = [one for one in decisions if allows(start, one)] + [one for one in ranked if allows(start, one)][:6]
+        field = ([design for design in decisions if allows(start, design)]
+                 + [design for design in ranked if allows(start, design)][:6])
         costs = list(map(cost, self.measure(field, 60_000, 6 * self.effort, 8)))
         for value, rival in sorted(zip(costs, field, strict=True), key=lambda pair: pair[0]):
             deadline = rival.get("protocol", {}).get("deadline")

@@ -32,7 +32,7 @@ from unequal_jobs import (
 
 def print_mean(program: str, name: str, configs: list[dict]) -> None:
     runs = [run(program, config)[1] for config in configs]
-    round_s, lost = (statistics.mean(one[key] for one in runs) for key in ("round_s", "lost_share"))
+    round_s, lost = (statistics.mean(run[key] for run in runs) for key in ("round_s", "lost_share"))
     print(f"{name:36}{round_s:9,.0f} s, {lost:.1%} lost", flush=True)
 
 

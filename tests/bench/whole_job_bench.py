@@ -17,7 +17,7 @@ import tempfile
 from pathlib import Path
 from typing import NamedTuple
 
-MOST_MINERS_OF_SIMGRID = 10_000
+MAX_MINERS_OF_SIMGRID = 10_000
 EXACT, COARSE = 1e-6, 1e-3  # the relative errors of a round's time
 
 
@@ -57,7 +57,7 @@ def fastest_simgrid(program: Path, miners: int, round_s: float) -> list[str]:
     fair = []
     for precision, updates in itertools.product(("1e-3", "3e-4", "1e-4", "1e-5"), ("Lazy", "Full")):
         settings = (f"surf/precision:{precision}", f"network/optim:{updates}", "contexts/stack-size:16", "contexts/guard-size:0")
-        command = [str(program), str(miners), "--log=root.thres:error", *(f"--cfg={one}" for one in settings)]
+        command = [str(program), str(miners), "--log=root.thres:error", *(f"--cfg={setting}" for setting in settings)]
         run = measure(command, miners)
         if math.isclose(run.round_s, round_s, rel_tol=COARSE):
             fair.append((run.cpu_s, command))
@@ -72,7 +72,7 @@ def compare(options: argparse.Namespace, miners: int) -> None:
     round_s = measure(commands["plain program"], miners).round_s
     for program in options.programs:
         commands[str(program)] = [str(program.resolve()), "run", "network.json", "--threads", "1", "--quiet", "--json"]
-    if miners <= MOST_MINERS_OF_SIMGRID:
+    if miners <= MAX_MINERS_OF_SIMGRID:
         commands["SimGrid"] = fastest_simgrid(peers / "whole_job_simgrid", miners, round_s)
     turns = [[measure(command, miners) for command in commands.values()] for _ in range(options.runs)]
     print(f"{miners:,} miners\n{'CPU':>11}{'memory':>11}{'round':>16}")

@@ -149,8 +149,8 @@ class AllCommands(ProgramTest):
         for command in self.each(WRITERS):
             with self.subTest(command):
                 self.make(command)
-                own = set(self.files())
-                folders = {name.rpartition("/")[0] for name in own}
+                written = set(self.files())
+                folders = {name.rpartition("/")[0] for name in written}
                 mine = {f"{folder}/mine.csv".lstrip("/") for folder in folders}
                 mine |= {"sweep.json" if command != "sweep" else "scale.json"}
                 for name in mine:
@@ -158,7 +158,7 @@ class AllCommands(ProgramTest):
                 for option in ["--force"] if command == "stress" else ["--resume", "--force", "--resume"]:
                     self.make(command, option)
                     found = self.files()
-                    self.assertEqual(set(found), own | mine, option)
+                    self.assertEqual(set(found), written | mine, option)
                     self.assertEqual({found[name] for name in mine}, {b"mine"})
                 self.call("report", "out", status=0)
 
@@ -230,7 +230,7 @@ class AllCommands(ProgramTest):
         self.make("run", "--resume", "--seed", "2", out="whole", status=2)
 
     def test_a_run_of_the_user_stays_where_a_study_keeps_its_own(self):
-        for command, name, own in (
+        for command, name, user_command in (
             ("plan", "fails", "run"),
             ("plan FILE", "fails", "stress"),
             ("sweep", "runs/cell-mine", "run"),
@@ -238,7 +238,7 @@ class AllCommands(ProgramTest):
             with self.subTest(command):
                 self.begin()
                 self.make(command)
-                self.make(own, "--force", out=f"out/{name}")
+                self.make(user_command, "--force", out=f"out/{name}")
                 before = self.files()
                 for option in ["--force"] if command == "sweep" else ["--force", "--resume"]:
                     self.assertIn(f"{name}: is yours", self.make(command, option, status=2).stderr)

@@ -16,7 +16,7 @@ from program import ProgramTest, main, some_of
 
 IS_LONG = "--long" in sys.argv
 EXTREMES = (1e-300, 1e300, *((-1e300, 5e-324, 1.7e308) if IS_LONG else ()))
-MOST_CASES = 20000
+MAX_CASES = 20000
 
 DATA = {"type": "make_classification", "n_samples": 48, "n_features": 4, "test_share": 0.25}
 LEARNING = {"type": "learning", "data": DATA, "placement": {"type": "coordinator", "shards": 8}}
@@ -69,7 +69,7 @@ class Schema:
     def forms(self, node):
         if "$ref" in node:
             return self.forms(self.root["$defs"][node["$ref"].rsplit("/", 1)[1]])
-        return [form for one in node["anyOf"] for form in self.forms(one)] if "anyOf" in node else [node]
+        return [form for choice in node["anyOf"] for form in self.forms(choice)] if "anyOf" in node else [node]
 
     def fields(self, node, place=(), seen=None, depth=0):
         seen = set() if seen is None else seen
@@ -170,7 +170,7 @@ class ExtremeNumbers(ProgramTest):
             for number in EXTREMES
         ]
         if IS_LONG:
-            cases = random.Random(1).sample(cases, min(len(cases), MOST_CASES))
+            cases = random.Random(1).sample(cases, min(len(cases), MAX_CASES))
         # One process reads all that the schema forbids, and must survive.
         refused = [(name, config) for name, config, is_allowed in cases if not is_allowed]
         self.are_valid([config for _, config in refused])

@@ -5,7 +5,7 @@ import {writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {config, downloaded, folder, open, press, runTests, slow, stakemine, startHub} from './browser.mjs';
 
-const texts = (page, selector) => page.$$eval(selector, (all) => all.map((one) => one.textContent));
+const texts = (page, selector) => page.$$eval(selector, (all) => all.map((node) => node.textContent));
 
 // Presses a button that copies, and returns the text.
 async function copied(page, button) {

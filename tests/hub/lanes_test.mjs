@@ -7,7 +7,7 @@ import {config, folder, open, runTests, stakemine} from './browser.mjs';
 
 const read = (name) => readFileSync(join(folder, name), 'utf8');
 const sum = (items, valueOf) => items.reduce((total, item) => total + valueOf(item), 0);
-const texts = (page, selector) => page.$$eval(selector, (all) => all.map((one) => one.textContent));
+const texts = (page, selector) => page.$$eval(selector, (all) => all.map((node) => node.textContent));
 
 function rowsOf(name) {
   const [heads, ...lines] = read(name).trim().split('\n').map((line) => line.split(','));

@@ -97,7 +97,7 @@ const usual = {
   async 'a decision comes first, with its figures, its settings and its chart'() {
     const page = await expectIn(result('scale', kFleet, '--nodes', '10,20', '--repetitions', '1'),
         'The config as written', 'Round time at each size', 'With more hardware', 'work by speed', 'run decision.json');
-    const texts = (selector) => page.$$eval(selector, (all) => all.map((one) => one.textContent));
+    const texts = (selector) => page.$$eval(selector, (all) => all.map((node) => node.textContent));
     const [size, time, gain] = await texts('#cards .value');
     assert.equal(size, '20 nodes');
     assert.ok(Math.abs(parseFloat(time) - 13) < 2 && Math.abs(parseFloat(gain) - 2.4) < 0.4, `${time}, ${gain}`);

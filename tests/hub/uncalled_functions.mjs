@@ -23,13 +23,13 @@ function callsOfAllTests() {
 
 if (process.env.STAKEMINE_ALL_CASES === '1') {
   const totals = new Map();
-  for (const [place, calls] of callsOfAllTests()) totals.set(place, (totals.get(place) ?? 0) + Number(calls));
-  const places = [...totals.keys()].sort();
+  for (const [location, calls] of callsOfAllTests()) totals.set(location, (totals.get(location) ?? 0) + Number(calls));
+  const locations = [...totals.keys()].sort();
   const unseen = scripts.map(({name}) => name).filter((name) => !totals.has(`${name}:1:1`));
   assert.deepEqual(unseen, [], `no page of this program has these scripts: ${unseen.join(' ')}`);
-  const uncalled = places.filter((place) => totals.get(place) === 0);
+  const uncalled = locations.filter((location) => totals.get(location) === 0);
   assert.deepEqual(uncalled, [], `no test calls these functions in src/report/page:\n${uncalled.join('\n')}`);
-  console.log(`The tests call all ${places.length - scripts.length} functions.`);
+  console.log(`The tests call all ${locations.length - scripts.length} functions.`);
 } else {
   console.log('slow test skipped - PageFunctions');
 }

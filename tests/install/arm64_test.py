@@ -47,13 +47,13 @@ def emulated(program):
     return script
 
 
-def flattened(value, place):
+def flattened(value, path):
     if isinstance(value, dict | list):
         for key, item in value.items() if isinstance(value, dict) else enumerate(value):
             if key not in NOT_FIGURES:
-                yield from flattened(item, f"{place}/{key}")
+                yield from flattened(item, f"{path}/{key}")
     else:
-        yield place, value
+        yield path, value
 
 
 def figures(folder):
@@ -75,8 +75,8 @@ def agree(left, right):
 
 def differences(left_folder, right_folder):
     left, right = figures(left_folder), figures(right_folder)
-    pairs = {place: (left.get(place, "absent"), right.get(place, "absent")) for place in left | right}
-    return [f"{place}: {a} and {b}" for place, (a, b) in pairs.items() if not agree(a, b)]
+    pairs = {path: (left.get(path, "absent"), right.get(path, "absent")) for path in left | right}
+    return [f"{path}: {a} and {b}" for path, (a, b) in pairs.items() if not agree(a, b)]
 
 
 def manifest(folder):

@@ -10,7 +10,7 @@ import struct
 from pathlib import Path
 
 ROUNDS = 5
-MOST_MINERS = 1000  # of one group
+MAX_MINERS = 1000  # of one group
 IMAGES = 2000
 FASHION_MNIST = Path("/usr/share/datasets/fashion-mnist")
 
@@ -35,10 +35,10 @@ def invent_patients(file):
 def shrink_network(config):
     config["rounds"] = min(config["rounds"], ROUNDS)
     for group in config["miners"]:
-        if group.get("count", 0) > MOST_MINERS:
-            group["count"] = MOST_MINERS
+        if group.get("count", 0) > MAX_MINERS:
+            group["count"] = MAX_MINERS
     if "shards" in config["task"]:
-        config["task"]["shards"] = min(config["task"]["shards"], 2 * MOST_MINERS)
+        config["task"]["shards"] = min(config["task"]["shards"], 2 * MAX_MINERS)
 
 
 def shrink_study(study):

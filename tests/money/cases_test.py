@@ -75,8 +75,8 @@ class Claims(unittest.TestCase):
             run = Run(rounds=300, miners=miners, protocol=ASYNCHRONOUS, **more)
             shards = run.column("shards")
             self.assertEqual(run.ledger["paid"], 300 * TOKEN)
-            for share, own in zip(run.shares, shards, strict=True):
-                self.assertAlmostEqual(share, own / sum(shards), delta=0.005)
+            for share, count in zip(run.shares, shards, strict=True):
+                self.assertAlmostEqual(share, count / sum(shards), delta=0.005)
 
     def test_late_joiners_do_not_share_earlier_emissions(self) -> None:
         churn = [{"until": 210, "groups": ["late"]}, {"from": 210, "groups": ["early"]}]
@@ -85,7 +85,7 @@ class Claims(unittest.TestCase):
             "task": {"type": "synthetic", "shards": 100, "shard_work": "1 Gflop"},
             "miners": [group("early", 5), group("late", 5)],
             "protocol": ASYNCHRONOUS | {"deadline": 100, "asynchronous": {"buffer": 5}},
-            "faults": {"churn": [{"effect": "leave", **one} for one in churn]},
+            "faults": {"churn": [{"effect": "leave", **process} for process in churn]},
         }
         schedule = {"emission_schedule": {"type": "step", "every": 10, "decay": 0.1}}
         for more, miners_share in (({"incentives": {}}, 1), (YUMA, 0.5)):
@@ -172,7 +172,7 @@ class Offences(unittest.TestCase):
     def test_checks_do_not_remove_the_penalty_for_invalid_updates(self) -> None:
         miners = [group("a", 4), group("bad", behavior="infinite")]
         protocols = ({}, AUDIT_ALL, {"replication": {"copies": 3, "take": "majority"}})
-        for protocol, kind in [*((one, "invalid_result") for one in protocols), (AUDIT_ALL, "wrong_result")]:
+        for protocol, kind in [*((protocol, "invalid_result") for protocol in protocols), (AUDIT_ALL, "wrong_result")]:
             run = Run(rounds=1, task=LEARNING, miners=miners, protocol=protocol, incentives={"slashing": {kind: 0.5}})
             self.assertEqual(run.offences[kind]["slashed"], 50 * TOKEN)
 

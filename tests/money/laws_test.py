@@ -58,8 +58,8 @@ def on_networks(kinds: tuple[str, ...] = ALL_KINDS) -> Callable:
 
 class Laws(unittest.TestCase):
     def assert_close(self, found: list[float], expected: list[float], delta: float = 1e-6) -> None:
-        for one, other in zip(found, expected, strict=True):
-            self.assertAlmostEqual(one, other, delta=delta)
+        for value, other in zip(found, expected, strict=True):
+            self.assertAlmostEqual(value, other, delta=delta)
 
     @on_networks()
     def test_money_is_conserved_and_profit_is_pay_minus_costs(self, config: dict, draw: random.Random) -> None:
@@ -69,9 +69,9 @@ class Laws(unittest.TestCase):
         config["incentives"] |= {"fee": {"to": draw.choice(["burn", "recycle"])}, "compound": draw.random() < 0.5}
         config["incentives"]["slashing"] = {"downtime": 0.1, "jail_rounds": draw.randint(0, 3)}
         run = Run(**config, identity={"registration_cost": draw.randint(1, 5)})
-        ledger, opening = run.ledger, sum(one["count"] * one["stake"] for one in config["miners"])
-        places = ("balances", "vesting", "staked", "unbonding", "treasury", "recycled", "burned")
-        self.assertEqual(sum(ledger[place] for place in places), (opening + ROUNDS // epoch) * TOKEN)
+        ledger, opening = run.ledger, sum(group["count"] * group["stake"] for group in config["miners"])
+        accounts = ("balances", "vesting", "staked", "unbonding", "treasury", "recycled", "burned")
+        self.assertEqual(sum(ledger[account] for account in accounts), (opening + ROUNDS // epoch) * TOKEN)
         self.assertEqual(sum(kind["slashed"] for kind in run.offences.values()), ledger["slashed"])
         profit = sum(run.pay) - ledger["slashed"] - ledger["registration"]
         self.assertAlmostEqual(sum(run.column("profit")), profit, delta=1)
@@ -79,7 +79,7 @@ class Laws(unittest.TestCase):
     @on_networks()
     def test_units_groups_and_idle_options_change_no_share(self, config: dict, _: random.Random) -> None:
         shares = Run(**config).shares
-        first, *others = (one | {"stake": 1000 * one["stake"], "machines": "shared"} for one in config["miners"])
+        first, *others = (group | {"stake": 1000 * group["stake"], "machines": "shared"} for group in config["miners"])
         config["miners"] = [first | {"count": 1}, first | {"name": "rest", "count": 3}, *others]
         config["incentives"] |= {"slashing": {"invalid_result": 0.5}, "fee": {"share": 0}}
         self.assert_close(Run(**config).shares, shares)
@@ -98,11 +98,11 @@ class Laws(unittest.TestCase):
         run = Run(**config)
         shards = run.column("shards")
         self.assertEqual(run.pay[-1], 0)
-        self.assert_close(run.shares, [own / sum(shards) for own in shards], 0.005)
+        self.assert_close(run.shares, [count / sum(shards) for count in shards], 0.005)
 
     def assert_epochs_change_nothing(self, config: dict, epoch: int) -> None:
         def earnings(run: Run) -> list[float]:
-            return run.pay + [one["earned"] for one in run.summary.get("delegation", {}).get("groups", [])]
+            return run.pay + [group["earned"] for group in run.summary.get("delegation", {}).get("groups", [])]
 
         short = earnings(Run(**config))
         config["incentives"] |= {"rounds_per_epoch": epoch, "emission_per_epoch": epoch * TOKEN}
@@ -147,7 +147,7 @@ class Laws(unittest.TestCase):
 
     @on_networks(WITH_HUB)
     def test_a_lone_invalid_miner_pays_for_each_update(self, config: dict, draw: random.Random) -> None:
-        others = sum(one["count"] * one["stake"] for one in config["miners"])
+        others = sum(group["count"] * group["stake"] for group in config["miners"])
         config["miners"].append(group("bad", behavior="infinite"))
         config["protocol"]["verification"] = {"type": "audit", "probability": draw.uniform(0.3, 1)}
         config["incentives"]["slashing"] = {"invalid_result": 0.02, "correlated": {"correlation": 0.1}}
@@ -166,7 +166,7 @@ class Laws(unittest.TestCase):
     @on_networks(WITH_HUB)
     def test_audits_keep_their_rate(self, config: dict, draw: random.Random) -> None:
         rate, rule = draw.uniform(0.2, 0.8), draw.choice(["beta", "consecutive", "moving_average"])
-        config["miners"] = [one | {"stake": 100} for one in (*config["miners"], cheat())]
+        config["miners"] = [group | {"stake": 100} for group in (*config["miners"], cheat())]
         config["protocol"]["verification"] = {"type": "audit", "probability": rate}
         config["protocol"]["reputation"] = {"rule": rule, "applies_to": ["audit_rate"]}
         self.assertAlmostEqual(Run(**config | {"rounds": 400}).summary["verification"]["overhead"], rate, delta=0.06)
@@ -175,7 +175,7 @@ class Laws(unittest.TestCase):
     def test_the_place_in_the_file_does_not_decide_pay(self, config: dict, _: random.Random) -> None:
         config |= {"rounds": 300, "task": LEARNING, "incentives": {"reward": "work_times_quality"}}
         pay = Run(**config).pay[:4]
-        self.assert_close([own / sum(pay) for own in pay], [0.25] * 4, delta=0.06)
+        self.assert_close([amount / sum(pay) for amount in pay], [0.25] * 4, delta=0.06)
 
     @on_networks()
     def test_a_gain_from_splitting_is_the_groups_own(self, config: dict, draw: random.Random) -> None:

@@ -179,7 +179,9 @@ class Costs(WithOptions):
                 printed = self.call(OPTIONS, *words, "--out", words[0], "--force")
                 self.assertRegex(printed, r"option_work profile \S*network.json --out costs.json")
                 findings = json.loads((self.folder / words[0] / "findings.json").read_text(encoding="utf-8"))
-                self.assertEqual([one["rank"] for one in findings if "is assumed" in one["clause"]], ["warning"])
+                self.assertEqual(
+                    [finding["rank"] for finding in findings if "is assumed" in finding["clause"]], ["warning"]
+                )
 
     def test_one_file_of_costs_is_not_advised_for_several_options(self):
         axes = [{"pointer": "/task/options/size", "values": [4, 8]}]
@@ -317,8 +319,8 @@ class Failures(InFolder):
 
     def test_a_hang_gets_a_verdict(self):
         with ThreadPoolExecutor() as pool:
-            places = ("first", "later", "overlap", "missing")
-            list(pool.map(lambda where: self.expect("hang", where, "did not return.*deadlock"), places))
+            phases = ("first", "later", "overlap", "missing")
+            list(pool.map(lambda where: self.expect("hang", where, "did not return.*deadlock"), phases))
 
     def expect_to_pass(self, work):
         program = BUILD / "tests/own_work/failing_works"

@@ -145,7 +145,7 @@ class Aliases(WithMembers):
         self.assertEqual(used, set(re.findall(r"(?:^|[.\]] )([a-z_]+) — [A-Z]", self.call(PLAIN, "list"))))
 
     def test_run(self) -> None:
-        found = [self.compare(one, ("run", "network.json"), "summary.json", "miners.csv") for one in NETWORKS]
+        found = [self.compare(network, ("run", "network.json"), "summary.json", "miners.csv") for network in NETWORKS]
         self.assertGreater(len(found[0]["summary.json"]["attack"]["baselines"]), 2)
         self.assertTrue(found[2]["summary.json"]["splitting"])
 
@@ -214,7 +214,7 @@ class Rules(WithMembers):
 
 class Mistakes(WithMembers):
     def fail_with(self, *changes: str, mistake: str = "") -> str:
-        printed = self.simulate(*(f"--set={one}" for one in changes), program=PROGRAM, mistake=mistake, status=1)
+        printed = self.simulate(*(f"--set={change}" for change in changes), program=PROGRAM, mistake=mistake, status=1)
         self.assertNotIn("internal error", printed)
         return printed
 

@@ -98,7 +98,9 @@ class Results(InFolder):
             for point in points:
                 distances = [math.dist(point, centre) for centre in centres]
                 clusters[distances.index(min(distances))].append(point)
-            centres = [[sum(point[axis] for point in own) / len(own) for axis in (0, 1)] for own in clusters]
+            centres = [
+                [sum(point[axis] for point in cluster) / len(cluster) for axis in (0, 1)] for cluster in clusters
+            ]
         self.simulate(program=K_MEANS)
         for index, centre in enumerate(centres):
             self.assertLess(math.dist(centre, self.stored("state")[index]), 1e-12)
@@ -202,12 +204,12 @@ class Commands(InFolder):
 class Mistakes(InFolder):
     def test_an_exception_names_its_place_and_keeps_the_first_round(self) -> None:
         self.network(miners=THREE)
-        places = {"compute": ", miner 2, shards 90 to 99", "merge": ", miner 1, shards 70 to 89", "apply": ""}
-        for function, place in places.items():
+        suffixes = {"compute": ", miner 2, shards 90 to 99", "merge": ", miner 1, shards 70 to 89", "apply": ""}
+        for function, suffix in suffixes.items():
             for clock in ("virtual", "wall"):
                 with self.subTest(function, clock=clock):
                     printed = self.simulate("--clock", clock, mistake=function, status=1)
-                    self.assertIn(f"`{function}` threw an exception in round 2{place}: planted", printed)
+                    self.assertIn(f"`{function}` threw an exception in round 2{suffix}: planted", printed)
                     self.assertEqual((self.stored("summary")["rounds"], len(self.stored("state"))), (1, 1))
 
     def test_stress_blames_the_users_code(self) -> None:

@@ -34,7 +34,7 @@ TREE = {"exchange": {"type": "tree", "aggregators": 2}}
 
 
 def choosing(rules: list[Any]) -> list[str]:
-    return [f"--set={place}={json.dumps(rule)}" for place, rule in zip(PLACES.values(), rules)]
+    return [f"--set={pointer}={json.dumps(rule)}" for pointer, rule in zip(PLACES.values(), rules)]
 
 
 class Twins(InFolder):
@@ -62,7 +62,8 @@ class Twins(InFolder):
         sweep = {
             "base": "network.json",
             "set": dict.fromkeys(PLACES.values(), "twin"),
-            "axes": [{"name": name, "pointer": f"{place}/rate", "values": [0, 1]} for name, place in PLACES.items()],
+            "axes": [{"name": name, "pointer": f"{pointer}/rate", "values": [0, 1]}
+                     for name, pointer in PLACES.items()],
             "metrics": ["train_loss", "rewards/gini"],
             "repetitions": 1,
         }

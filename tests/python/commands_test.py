@@ -32,7 +32,7 @@ def patients(outcomes=("no", "yes"), rows=60):
     number = np.arange(rows)
     return pd.DataFrame(
         {
-            "patient_id": [f"{one:03}" for one in number],
+            "patient_id": [f"{patient:03}" for patient in number],
             "hospital": np.array(["north", "south", "west"])[number % 3],
             "weight": 50 + number * 0.625 + number % 7,
             "ward": np.array(["1", "2", "2", "x"])[number % 4],
@@ -197,7 +197,9 @@ class Reference(InFolder):
 
     def test_explain_and_members_have_the_lines_of_the_commands(self):
         fields = sm.explain("quickstart", set={"/seed": 7})
-        lines = [f"{one.Index} = {one.value}{'' if one.given else '  (default)'}" for one in fields.itertuples()]
+        lines = [
+            f"{field.Index} = {field.value}{'' if field.given else '  (default)'}" for field in fields.itertuples()
+        ]
         printed = command("explain", "quickstart", "--set", "/seed=7").splitlines()
         self.assertEqual(lines, [line for line in printed if not line.startswith(" ")])
         self.assertEqual(sm.explain(sm.load("quickstart")).loc["/seed", "value"], "42")

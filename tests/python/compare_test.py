@@ -34,10 +34,10 @@ def step(t):
 
 class Compare(unittest.TestCase):
     def assert_equals_one_miner(self, **task):
-        miners, one = sm.run(network(3, **task)).miners, sm.run(network(1, **task)).miners
+        miners, single = sm.run(network(3, **task)).miners, sm.run(network(1, **task)).miners
         self.assertEqual(miners.test_rows.sum(), 40)
-        self.assertAlmostEqual(np.average(miners.test_loss_pooled, weights=miners.test_rows), one.test_loss[0], 6)
-        self.assertAlmostEqual(one.test_loss_alone[0], one.test_loss[0], 6)
+        self.assertAlmostEqual(np.average(miners.test_loss_pooled, weights=miners.test_rows), single.test_loss[0], 6)
+        self.assertAlmostEqual(single.test_loss_alone[0], single.test_loss[0], 6)
         self.assertTrue((miners.test_loss_alone != miners.test_loss).all())
 
     def test_works_with_arrays(self):

@@ -31,8 +31,8 @@ class Count:
     def compute(self, shards):
         return len(shards)
 
-    def merge(self, one, other):
-        return one + other
+    def merge(self, left, right):
+        return left + right
 
     def apply(self, total):
         self.state += total

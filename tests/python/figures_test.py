@@ -127,7 +127,7 @@ class Sweeps(unittest.TestCase):
     def test_keep_their_page_if_they_have_functions(self):
         rule = {"/aggregation": lambda r: r.updates[0]}
         for name, axes, changes in (
-            ("axis", {key: [one] for key, one in rule.items()}, {}),
+            ("axis", {key: [value] for key, value in rule.items()}, {}),
             ("set", {RATE: [1]}, rule),
         ):
             options = {"set": changes, "seeds": 2, "out": self.folder / name}

@@ -53,11 +53,11 @@ def mean_app(load=part_of):
 
     @app.train()
     def train(message, context):
-        own = load(context.node_config["partition-id"], context.node_config["num-partitions"])
-        own = own + context.node_config.get("shift", 0) + message.content["config"].get("shift", 0)
-        metrics = {"num-examples": len(own), "train_loss": own.mean(), "acc": int(message.metadata.group_id) / 10}
-        reply = {"arrays": ArrayRecord([own.mean(keepdims=True)]), "metrics": MetricRecord(metrics)}
-        return Message(RecordDict({**reply, "flags": ConfigRecord({"low": bool(own.mean() < 50)})}), reply_to=message)
+        rows = load(context.node_config["partition-id"], context.node_config["num-partitions"])
+        rows = rows + context.node_config.get("shift", 0) + message.content["config"].get("shift", 0)
+        metrics = {"num-examples": len(rows), "train_loss": rows.mean(), "acc": int(message.metadata.group_id) / 10}
+        reply = {"arrays": ArrayRecord([rows.mean(keepdims=True)]), "metrics": MetricRecord(metrics)}
+        return Message(RecordDict({**reply, "flags": ConfigRecord({"low": bool(rows.mean() < 50)})}), reply_to=message)
 
     @app.evaluate()
     def evaluate(message, context):
@@ -79,7 +79,7 @@ def result(config, **options):
 def keeping(is_kept):
     class Keeping(strategies.FedAvg):
         def aggregate_train(self, number, replies):
-            return super().aggregate_train(number, [one for one in replies if is_kept(one.content)])
+            return super().aggregate_train(number, [reply for reply in replies if is_kept(reply.content)])
 
     return Keeping()
 
@@ -190,7 +190,7 @@ class Clients(unittest.TestCase):
 
 class Strategies(unittest.TestCase):
     def test_get_whole_replies(self):
-        for is_kept in (lambda one: one["metrics"].get("train_loss", 0) < 50, lambda one: one["flags"]["low"]):
+        for is_kept in (lambda reply: reply["metrics"].get("train_loss", 0) < 50, lambda reply: reply["flags"]["low"]):
             self.assertEqual(result(network(strategy=keeping(is_kept))), 24.5)
 
     def test_remember_a_round_without_a_model(self):
@@ -264,7 +264,7 @@ class Strategies(unittest.TestCase):
 
     def test_that_read_metrics_have_no_epsilon(self):
         with self.assertWarnsRegex(RuntimeWarning, "epsilon is infinite"):
-            run = sm.run(network(strategy=keeping(lambda one: one["flags"]["low"])), set=PRIVATE)
+            run = sm.run(network(strategy=keeping(lambda reply: reply["flags"]["low"])), set=PRIVATE)
         self.assertEqual({*run.miners.epsilon, float(run.summary["privacy"]["epsilon"])}, {math.inf})
         self.assertIn("figures without noise", str(run.findings))
         self.assertLess(sm.run(network(strategy=strategies.FedAvg()), set=PRIVATE).summary["privacy"]["epsilon"], 10)

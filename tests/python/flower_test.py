@@ -129,7 +129,9 @@ def plain_averaging(rate_of):
 
 class Case(unittest.TestCase):
     def assert_same(self, arrays, expected):
-        self.assertEqual([(one.shape, one.dtype) for one in arrays], [(one.shape, one.dtype) for one in expected])
+        self.assertEqual(
+            [(array.shape, array.dtype) for array in arrays], [(array.shape, array.dtype) for array in expected]
+        )
         for array, other in zip(arrays, expected):
             np.testing.assert_allclose(array, other, rtol=0, atol=1e-12)
 
@@ -165,7 +167,7 @@ class EqualsFlower(Case):
         losses = []
         strategy = older.FedAvg(
             on_fit_config_fn=lambda number: {"lr": 0.1 * number},
-            fit_metrics_aggregation_fn=lambda replies: losses.append([own["loss"] for _, own in replies]) or {},
+            fit_metrics_aggregation_fn=lambda replies: losses.append([metrics["loss"] for _, metrics in replies]) or {},
         )
         run = sm.run(network(sm.FlowerTask([Client(miner) for miner in range(5)], FIRST, strategy=strategy)))
         self.assert_same(run.model, plain_averaging(lambda number: 0.1 * number))
@@ -193,7 +195,7 @@ class Runs(Case):
 
         strategy = older.FedAvg(on_fit_config_fn=lambda _: {"lr": 0.1}, fit_metrics_aggregation_fn=lambda _: {})
         strategy.evaluate_metrics_aggregation_fn = lambda replies: {
-            "accuracy": max(own["accuracy"] for _, own in replies),
+            "accuracy": max(metrics["accuracy"] for _, metrics in replies),
             "rows": sum(count for count, _ in replies),
         }
         newer = strategies.FedAvg()

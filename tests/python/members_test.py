@@ -136,8 +136,11 @@ class Names(InFolder):
 
     def test_a_sweep_with_a_goal_skips_an_illegal_cell(self):
         grid = {"/protocol/dispatch": [None, {"queue": "guided"}], "/protocol/mode": ["synchronous", "asynchronous"]}
-        plain, own = (sm.sweep(THREE, grid, least="round_s", seeds=1, set={REWARD: one}) for one in ("stake", power))
-        self.assertEqual(own.answer.partition(" Not confirmed")[0], plain.answer)  # Own code may draw without the seed.
+        plain, custom = (
+            sm.sweep(THREE, grid, least="round_s", seeds=1, set={REWARD: reward}) for reward in ("stake", power)
+        )
+        # Own code may draw without the seed.
+        self.assertEqual(custom.answer.partition(" Not confirmed")[0], plain.answer)
 
     def test_calls_on_two_threads_keep_their_namesakes_apart(self):
         def round_s(exponent):
@@ -158,7 +161,9 @@ class Contracts(InFolder):
             np.testing.assert_allclose(np.sum(seen), run.summary["useful_shards"], 1e-9)
 
     def test_colluders_see_the_last_aggregate(self):
-        attacks = ({"type": lambda r: -r.last_aggregate, "knowledge": one} for one in ("honest_updates", "own_data"))
+        attacks = (
+            {"type": lambda r: -r.last_aggregate, "knowledge": known} for known in ("honest_updates", "own_data")
+        )
         np.testing.assert_array_equal(*(sm.run(LEARNING, set={BEHAVIOR: attack}).parameters for attack in attacks))
 
     def test_global_generators_follow_the_seed(self):
@@ -181,12 +186,12 @@ class Contracts(InFolder):
                 self.counts[0] += self.counts[r.round]
                 return [self.counts[0], 1, 1]
 
-        for place in (POLICY, REWARD):
+        for pointer in (POLICY, REWARD):
             folder = self.enterContext(tempfile.TemporaryDirectory())  # It is empty, so a run may have it.
             with self.assertWarnsRegex(RuntimeWarning, "pickle cannot store the attribute `lock`"):
-                sm.run(THREE, set={place: Counting()}, out=folder, on_round=stop)
-                resumed = sm.run(THREE, set={place: Counting()}, out=folder, resume=True)
-            self.assertEqual(resumed.digest, sm.run(THREE, set={place: Counting()}).digest)
+                sm.run(THREE, set={pointer: Counting()}, out=folder, on_round=stop)
+                resumed = sm.run(THREE, set={pointer: Counting()}, out=folder, resume=True)
+            self.assertEqual(resumed.digest, sm.run(THREE, set={pointer: Counting()}).digest)
         with self.assertRaisesRegex(sm.ConfigError, "with force=True"):
             sm.run(THREE, out=folder)
 
@@ -305,9 +310,9 @@ class Classes(InFolder):
             def __call__(self, r):
                 return r.tokens**self.scale if hasattr(r, "tokens") else self.scale * r.updates[0]
 
-        for family, place in (("policy", POLICY), ("reward", REWARD), ("aggregation", "/aggregation")):
+        for family, pointer in (("policy", POLICY), ("reward", REWARD), ("aggregation", "/aggregation")):
             sm.add_member(family)(Drawn)
-            self.assert_resumes(LEARNING, {place: "Drawn"})
+            self.assert_resumes(LEARNING, {pointer: "Drawn"})
         self.assertNotEqual(*(pay(sm.run(THREE, seed=seed, set={REWARD: "Drawn"})) for seed in (1, 2)))
 
     def test_a_generator_gets_a_warning(self):

@@ -152,10 +152,10 @@ class OtherMemory(Quiet):
             return r.tokens
 
         warnings.simplefilter("ignore")
-        for place in (REWARD, "/allocation/policy"):
+        for pointer in (REWARD, "/allocation/policy"):
             table = np.zeros((3, 6))
             for seed in range(3):
-                sm.run(SHARDS, seed=seed, set={place: logging})
+                sm.run(SHARDS, seed=seed, set={pointer: logging})
             self.assertTrue(table.all())
 
     def test_is_set_back_for_baselines(self):
@@ -165,7 +165,7 @@ class OtherMemory(Quiet):
             strength[r.miner] += 1
             return -strength[r.miner] * r.visible_mean
 
-        run, expected = (sm.run(LEARNING, set={BEHAVIOR: one}) for one in (attack, growing_attack))
+        run, expected = (sm.run(LEARNING, set={BEHAVIOR: behavior}) for behavior in (attack, growing_attack))
         self.assertEqual(run.summary["attack"]["baselines"], expected.summary["attack"]["baselines"])
 
     def test_stays_readable_and_keeps_the_changes_of_the_user(self):
@@ -208,16 +208,18 @@ class OtherMemory(Quiet):
             digests_of(lambda r: r.work + next(numbers))
 
     def test_gets_a_warning_if_it_is_a_generator(self):
-        own = np.random.default_rng(1)
+        generator = np.random.default_rng(1)
 
-        def notes_of(place, function):
+        def notes_of(pointer, function):
             with warnings.catch_warnings():
                 warnings.simplefilter("ignore")
-                return str(sm.sweep(SHARDS, {place: [function]}, seeds=2, metrics=["round_s"]).findings)
+                return str(sm.sweep(SHARDS, {pointer: [function]}, seeds=2, metrics=["round_s"]).findings)
 
-        self.assertRegex(notes_of("/allocation/policy", lambda r: own.random(6)), "repeat the same draws.*`r.rng`")
-        self.assertRegex(notes_of(REWARD, lambda r: own.random(6)), "repeat the same draws.*`r.rng`")
-        self.assertNotIn("same draws", notes_of("/allocation/policy", lambda r: (r.rng or own).random(6)))
+        self.assertRegex(
+            notes_of("/allocation/policy", lambda r: generator.random(6)), "repeat the same draws.*`r.rng`"
+        )
+        self.assertRegex(notes_of(REWARD, lambda r: generator.random(6)), "repeat the same draws.*`r.rng`")
+        self.assertNotIn("same draws", notes_of("/allocation/policy", lambda r: (r.rng or generator).random(6)))
         with self.assertRaisesRegex(AttributeError, "get no `rng`"):
             sm.run(SHARDS, on_round=lambda r: r.rng)
 
@@ -241,11 +243,11 @@ class OtherMemory(Quiet):
             seen = np.zeros(6)
             return functools.partial(lambda r, step: np.add(seen, step, out=seen), step=1)
 
-        for place in (REWARD, "/allocation/policy"):
+        for pointer in (REWARD, "/allocation/policy"):
             with tempfile.TemporaryDirectory() as folder:
-                sm.run(SHARDS, set={place: enclosing()}, out=f"{folder}/run", on_round=stop)
+                sm.run(SHARDS, set={pointer: enclosing()}, out=f"{folder}/run", on_round=stop)
                 with self.assertWarnsRegex(RuntimeWarning, "no checkpoint has"):
-                    sm.run(SHARDS, set={place: enclosing()}, out=f"{folder}/run", resume=True)
+                    sm.run(SHARDS, set={pointer: enclosing()}, out=f"{folder}/run", resume=True)
 
 
 class Rewards(unittest.TestCase):
@@ -271,9 +273,9 @@ class Rewards(unittest.TestCase):
             "protocol": {"verification": {"type": "audit", "probability": 0.2}},
             "game": {**game, "coalitions": False, "dynamics": False},
         }
-        named, own = (sm.incentives(network, set={REWARD: one}).repairs for one in ("work", lambda r: r.work))
-        self.assertTrue(own.equals(named))
-        self.assertEqual(float(own["high"].iloc[0]), 0.5)
+        named, custom = (sm.incentives(network, set={REWARD: reward}).repairs for reward in ("work", lambda r: r.work))
+        self.assertTrue(custom.equals(named))
+        self.assertEqual(float(custom["high"].iloc[0]), 0.5)
 
 
 if __name__ == "__main__":

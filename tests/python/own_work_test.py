@@ -83,7 +83,7 @@ class OwnWork(unittest.TestCase):
     def test_apply_learns_the_missing_shards(self) -> None:
         work = listing_with(
             compute=lambda _, shards: list(shards),
-            apply=lambda own, merged, missing: own.state.append(sorted(merged + [i for part in missing for i in part])),
+            apply=lambda job, merged, missing: job.state.append(sorted(merged + [i for part in missing for i in part])),
         )
         run = sm.run(network(work, **LOSS, miners=[{"count": 10}]))
         self.assertEqual(run.state, 3 * [list(range(100))])
@@ -91,7 +91,7 @@ class OwnWork(unittest.TestCase):
 
     def test_a_merge_does_not_change_the_data(self) -> None:
         rows = numpy.ones((100, 2))
-        work = listing_with(compute=lambda _, shards: rows[shards.start], apply=lambda own, got: own.state.append(got))
+        work = listing_with(compute=lambda _, shards: rows[shards.start], apply=lambda job, got: job.state.append(got))
         self.assertEqual((numpy.sum(sm.run(network(work)).state), rows.sum()), (18, 200))
 
     def test_a_stopped_run_is_resumed_and_opened(self) -> None:
@@ -105,7 +105,7 @@ class OwnWork(unittest.TestCase):
             self.assertEqual(sm.open(out).state, list(range(300)))
 
     def test_studies_and_workers_give_the_digest_of_a_run(self) -> None:
-        work = listing_with(compute=lambda own, shards: [collections.Counter({f"{len(own.state)}{i}" for i in shards})])
+        work = listing_with(compute=lambda job, shards: [collections.Counter({f"{len(job.state)}{i}" for i in shards})])
         config = network(work, miners=[{"count": 4}])
         digest = sm.run(config).digest
         self.assertEqual(sm.run(config, workers=2).digest, digest)
@@ -114,7 +114,7 @@ class OwnWork(unittest.TestCase):
 
     def test_an_exception_keeps_its_type_and_gets_its_place(self) -> None:
         for failing in (1, 2):
-            work = listing_with(compute=lambda own, shards: [1 // (len(own.state) + i - own.bad) for i in shards])
+            work = listing_with(compute=lambda job, shards: [1 // (len(job.state) + i - job.bad) for i in shards])
             work.bad = 100 * failing - 5
             with tempfile.TemporaryDirectory() as folder, self.subTest(failing):
                 with self.assertRaises(ZeroDivisionError) as caught:
@@ -132,9 +132,9 @@ class OwnWork(unittest.TestCase):
         with self.assertRaisesRegex(TypeError, "must return the merged result"):
             sm.run(network(listing_with(merge=lambda _, merged, following: merged.extend(following))))
         with self.assertRaisesRegex(TypeError, "contains itself"):
-            sm.run(network(listing_with(apply=lambda own, _: own.state.append(own.state))))
+            sm.run(network(listing_with(apply=lambda job, _: job.state.append(job.state))))
         with self.assertWarnsRegex(RuntimeWarning, "apply changes `latest`"):
-            sm.run(network(listing_with(apply=lambda own, merged: setattr(own, "latest", merged))))
+            sm.run(network(listing_with(apply=lambda job, merged: setattr(job, "latest", merged))))
         with self.assertWarnsRegex(RuntimeWarning, "assign it to `self.state`"):
             sm.run(network(listing_with(apply=lambda _, merged: merged)), rounds=1)
 

@@ -166,13 +166,15 @@ class Advice(unittest.TestCase):
         with tempfile.TemporaryDirectory() as folder:
             study = sm.scale(THREE | {"miners": miners}, nodes=[3], set={"/allocation/policy": nearly_equal}, out=folder)
             self.assertIn("load imbalance", str(study))
-            self.assertTrue(any(one["set"].get("/allocation/policy") == "none" for one in study.advice))
+            self.assertTrue(any(option["set"].get("/allocation/policy") == "none" for option in study.advice))
 
     def test_scale_finds_unequal_stake_behind_a_policy_that_reads_the_stakes(self):
         # The roots of the stakes give the largest of three equal machines 80 shards instead of 40.
         miners = [{"stake": stake, "speed": 1e9} for stake in (1, 1, 16)]
         study = sm.scale(THREE | {"miners": miners}, nodes=[3], set={"/allocation/policy": lambda r: r.tokens**0.5})
-        self.assertIn({"/allocation/weighting": "equal", "/allocation/policy": "none"}, [one["set"] for one in study.advice])
+        self.assertIn(
+            {"/allocation/weighting": "equal", "/allocation/policy": "none"}, [option["set"] for option in study.advice]
+        )
         self.assertNotIn("/allocation/policy", study.decision["set"])
         self.assertIn("load imbalance from unequal stake (2.00×", str(study))
 

@@ -139,7 +139,7 @@ def is_legal(config):
 def random_networks():
     """Each pair and then each feature in turn, with up to three others."""
     draw = random.Random(SEED)
-    pairs = [[one, other] for one, others in PAIRS.items() for other in others]
+    pairs = [[first, other] for first, others in PAIRS.items() for other in others]
     for wanted in pairs + [[list(FEATURES)[case % len(FEATURES)]] for case in range(CASES)]:
         for _ in range(200):
             names = [*draw.sample(list(FEATURES), draw.randint(0, 3)), *wanted]
@@ -222,15 +222,15 @@ def counted_epsilons(config, rounds, history, *, in_doubt):
     remembers = "error_feedback" in config.get("exchange", {}) or (of_records and "local_optimizer" in training)
 
     def releases(miner):
-        own = [row for row in history if int(row["miner"]) == miner]
-        read = [row for row in own if (in_doubt if row["read"] is None else row["read"])]
+        of_miner = [row for row in history if int(row["miner"]) == miner]
+        read = [row for row in of_miner if (in_doubt if row["read"] is None else row["read"])]
         if hides_miners:
             return len({row["round"] for row in read})
         if not remembers:
             return len(read)
         # An asynchronous update changes its miner's memory as soon as it is ordered.
         last_s = max((float(row["sent_s"]) for row in read), default=-1)
-        return sum(float(row["sent_s"]) <= last_s for row in own if row["done_s"] or is_asynchronous)
+        return sum(float(row["sent_s"]) <= last_s for row in of_miner if row["done_s"] or is_asynchronous)
 
     return [epsilon_of(rate, releases(miner) * steps) for miner in range(MINERS)]
 

@@ -54,7 +54,7 @@ def warnings_of_study(folder, text):
     with warnings.catch_warnings(record=True) as caught:
         warnings.simplefilter("always")
         sm.sweep(CONFIG, {"/rounds": [2]}, set=with_rule(text), seeds=1, out=f"{folder}/out", resume=True)
-    return "".join(str(one.message) for one in caught if "a change of" in str(one.message))
+    return "".join(str(warning.message) for warning in caught if "a change of" in str(warning.message))
 
 
 def store_with_old_hashes(folder, text=RULE, version=1):

@@ -116,20 +116,20 @@ def run_regression(task, names, **more):
 
 
 class EqualsTheBuiltInTask(unittest.TestCase):
-    def assert_equal_runs(self, own, expected):
-        np.testing.assert_allclose(own.parameters, expected.parameters, rtol=1e-9, atol=1e-12)
-        np.testing.assert_array_equal(np.isnan(own.rounds["parameter_norm"]), np.isnan(expected.rounds["train_loss"]))
-        self.assertEqual(own.summary["bytes"], expected.summary["bytes"])
-        self.assertEqual(*(run.summary.get("privacy", {}).get("epsilon") for run in (own, expected)))
+    def assert_equal_runs(self, found, expected):
+        np.testing.assert_allclose(found.parameters, expected.parameters, rtol=1e-9, atol=1e-12)
+        np.testing.assert_array_equal(np.isnan(found.rounds["parameter_norm"]), np.isnan(expected.rounds["train_loss"]))
+        self.assertEqual(found.summary["bytes"], expected.summary["bytes"])
+        self.assertEqual(*(run.summary.get("privacy", {}).get("epsilon") for run in (found, expected)))
 
     def test_under_each_feature(self):
         plain = run_regression(built_in(), [])
         for name in FEATURES:
             with self.subTest(name):
-                own = run_regression(Regression(), [name])
-                self.assert_equal_runs(own, run_regression(built_in(), [name]))
+                found = run_regression(Regression(), [name])
+                self.assert_equal_runs(found, run_regression(built_in(), [name]))
                 if name not in ("evaluation", "all_reduce", "tree"):
-                    self.assertGreater(np.abs(own.parameters - plain.parameters).max(), 1e-3)
+                    self.assertGreater(np.abs(found.parameters - plain.parameters).max(), 1e-3)
 
     def test_under_random_features_together(self):
         draw, ran = random.Random(1), 0

@@ -163,9 +163,9 @@ class Weights(Case):
                     network(line, miner=miner, training=self.STEP),
                     {**more, "/task/class_weights": {"1": 9}},
                 )
-                expected, own = sm.run(config, set={**weighed, "/task/model": built_in}), sm.run(config, set=weighed)
-                self.assert_same(own, expected)
-                np.testing.assert_allclose(own.rounds.train_loss, expected.rounds.train_loss)
+                expected, found = sm.run(config, set={**weighed, "/task/model": built_in}), sm.run(config, set=weighed)
+                self.assert_same(found, expected)
+                np.testing.assert_allclose(found.rounds.train_loss, expected.rounds.train_loss)
                 for loss in losses:
                     self.assert_same(
                         sm.run(config, set={**more, "/task/model": sm.TorchModel(line, loss=loss)}), expected
@@ -373,8 +373,8 @@ class StoredRuns(Case):
             torch.manual_seed(0)
             module, weights = nn.Sequential(nn.Dropout(dropout), nn.Linear(4, 2)), torch.tensor([1, weight])
             module.register_buffer("shift", torch.tensor(shift), persistent=False)
-            own = lambda z, y: factor * functional.cross_entropy(z, y, weights)  # noqa: E731
-            return {"/task/model": sm.TorchModel(module, loss=own if is_own else nn.CrossEntropyLoss(weights))}
+            custom = lambda z, y: factor * functional.cross_entropy(z, y, weights)  # noqa: E731
+            return {"/task/model": sm.TorchModel(module, loss=custom if is_own else nn.CrossEntropyLoss(weights))}
 
         for is_own, changes in ((False, ("dropout", "weight", "shift")), (True, ("weight", "factor"))):
             with tempfile.TemporaryDirectory() as folder:

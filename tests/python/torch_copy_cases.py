@@ -149,7 +149,7 @@ class Work(unittest.TestCase):
             self.skipTest("PyTorch has no counter")
 
     def test_of_grouped_convolutions(self):
-        counted, given = (sm.run(network(self.depthwise(), self.IMAGES, flops=one)) for one in (None, self.FLOPS))
+        counted, given = (sm.run(network(self.depthwise(), self.IMAGES, flops=flops)) for flops in (None, self.FLOPS))
         self.assertEqual(counted.miners.compute_s[0], given.miners.compute_s[0])
 
     def test_of_a_flower_client_that_counts_batches_and_keeps_its_optimizer(self):

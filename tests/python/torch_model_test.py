@@ -52,11 +52,11 @@ def local_states(module, x=X, y=Y, loss=cross_entropy):
     """What the three miners make of the module with AVERAGING."""
     states = []
     for miner in range(3):
-        local, own = copy.deepcopy(module).train(), OWNER == miner
+        local, is_held = copy.deepcopy(module).train(), OWNER == miner
         optimizer = torch.optim.SGD(local.parameters(), lr=0.2)
         for _ in range(2):
             optimizer.zero_grad()
-            loss(local(x[own]), y[own]).backward()
+            loss(local(x[is_held]), y[is_held]).backward()
             optimizer.step()
         states.append(local.state_dict())
     return states
@@ -168,8 +168,8 @@ class EqualsAPlainLoop(Case):
         module, gossip = normalised(), {"type": "gossip", "formation": "grid", "size": 2}
         found = sm.run({**network(module), "aggregation": "mean", "exchange": gossip}).model.state_dict()
         errors = sorted(
-            max((found[name] - value).abs().max().item() for name, value in plain_gossip(*places).items())
-            for places in itertools.permutations(range(3))  # The places in the grid are random.
+            max((found[name] - value).abs().max().item() for name, value in plain_gossip(*order).items())
+            for order in itertools.permutations(range(3))  # The places in the grid are random.
         )
         self.assertLess(errors[0], 1e-9)
         self.assertGreater(errors[1], 1e-4)
@@ -222,12 +222,12 @@ class EqualsTheBuiltInModel(Case):
         built_in = {"type": "multilayer_perceptron", "hidden": [], "l2": 0, "initial": "zero"}
         for name, changes in self.FEATURES.items():
             with self.subTest(name):
-                own = sm.run(config, set={**changes, "/task/model": sm.TorchModel(module, flops=6 * 15)})
+                found = sm.run(config, set={**changes, "/task/model": sm.TorchModel(module, flops=6 * 15)})
                 expected = sm.run(config, set={**changes, "/task/model": built_in})
-                np.testing.assert_allclose(own.parameters, expected.parameters, rtol=0, atol=1e-9)
+                np.testing.assert_allclose(found.parameters, expected.parameters, rtol=0, atol=1e-9)
                 columns = expected.rounds.columns.drop("digest")
-                np.testing.assert_allclose(own.rounds[columns], expected.rounds[columns], rtol=1e-6, atol=1e-9)
-                np.testing.assert_allclose(own.miners.reward, expected.miners.reward, rtol=1e-6)
+                np.testing.assert_allclose(found.rounds[columns], expected.rounds[columns], rtol=1e-6, atol=1e-9)
+                np.testing.assert_allclose(found.miners.reward, expected.miners.reward, rtol=1e-6)
 
     def test_a_threshold_is_the_largest_that_reaches_its_sensitivity(self):
         x, y = X.flatten(1), (Y == 0).long()

@@ -52,7 +52,7 @@ def without_types(function):
     for argument in ast.walk(arguments):
         if isinstance(argument, ast.arg):
             argument.annotation = None
-    return ast.unparse(arguments), [ast.unparse(one).rpartition(".")[2] for one in function.decorator_list]
+    return ast.unparse(arguments), [ast.unparse(decorator).rpartition(".")[2] for decorator in function.decorator_list]
 
 
 def attributes_of(node):
@@ -60,7 +60,9 @@ def attributes_of(node):
     stored = [part for part in ast.walk(node) if isinstance(getattr(part, "ctx", None), ast.Store)]
     of_self = {part.attr for part in stored if isinstance(part, ast.Attribute) and ast.unparse(part.value) == "self"}
     statements = [part for part in node.body if isinstance(part, (ast.Assign, ast.AnnAssign))]
-    of_class = {part.id for one in statements for part in ast.walk(one) if part in stored and hasattr(part, "id")}
+    of_class = {
+        part.id for statement in statements for part in ast.walk(statement) if part in stored and hasattr(part, "id")
+    }
     return {name for name in of_self | of_class if name[0] != "_"}
 
 
@@ -70,17 +72,19 @@ class Types(unittest.TestCase):
 
     def test_every_public_function_has_all_its_types(self):
         imports = ast.walk(ast.parse((PACKAGE / "__init__.py").read_text()))
-        modules = {one.name: node.module for node in imports if isinstance(node, ast.ImportFrom) for one in node.names}
+        modules = {
+            alias.name: node.module for node in imports if isinstance(node, ast.ImportFrom) for alias in node.names
+        }
         for name in sm.__all__:
             with self.subTest(name):
                 self.assertIs(getattr(importlib.import_module(f"stakemine.{modules[name]}"), name), getattr(sm, name))
                 stub = PACKAGE / f"{modules[name]}.pyi"
                 node = definitions_in(stub if stub.exists() else stub.with_suffix(".py"))[name]
                 self.assertEqual(isinstance(node, ast.ClassDef), inspect.isclass(getattr(sm, name)))
-                for place, function in functions_of(node).items():
-                    arguments = [one for one in ast.walk(function.args) if isinstance(one, ast.arg)]
-                    untyped = {one.arg for one in arguments if not one.annotation} - {"self", "cls"}
-                    self.assertEqual((untyped, function.returns is None), (set(), False), place)
+                for label, function in functions_of(node).items():
+                    arguments = [part for part in ast.walk(function.args) if isinstance(part, ast.arg)]
+                    untyped = {argument.arg for argument in arguments if not argument.annotation} - {"self", "cls"}
+                    self.assertEqual((untyped, function.returns is None), (set(), False), label)
 
     def test_the_stubs_agree_with_their_modules(self):
         stubs = [stub for stub in PACKAGE.glob("*.pyi") if stub.stem != "_core"]
@@ -90,8 +94,8 @@ class Types(unittest.TestCase):
             for name, node in definitions_in(stub).items():
                 with self.subTest(name):
                     promised, offered = (
-                        {place: without_types(function) for place, function in functions_of(one).items()}
-                        for one in (node, real[name])
+                        {label: without_types(function) for label, function in functions_of(definition).items()}
+                        for definition in (node, real[name])
                     )
                     self.assertEqual(promised, offered)
                     if isinstance(node, ast.ClassDef):

@@ -36,7 +36,11 @@ def skewed_network(seed, conduct):
     speed = {"type": "by_stake", "value": 1e9 * shards / 50 / (largest + sum(others)), "sigma": draw.choice((0, 0.3))}
 
     def group(name, stakes):
-        return {"name": name, "stake": {"type": "explicit", "values": [round(one, 4) for one in stakes]}, "speed": speed}
+        return {
+            "name": name,
+            "stake": {"type": "explicit", "values": [round(stake, 4) for stake in stakes]},
+            "speed": speed,
+        }
 
     return {
         "seed": seed,

@@ -15,7 +15,7 @@ from pathlib import Path
 sys.path.extend(str(Path(__file__).resolve().parents[1] / folder) for folder in ("round", "support"))
 
 from few_cases import few_or_all
-from ordinary_networks import MOST_RESULTS, Network
+from ordinary_networks import MAX_RESULTS, Network
 from whole_run import WholeRun
 
 PROGRAM = sys.argv.pop(1)
@@ -24,7 +24,7 @@ PROGRAM = sys.argv.pop(1)
 def broken_laws(network, config):
     """Returns the value and the limit of each law that the config breaks."""
     result, longest_s = WholeRun(PROGRAM, config).summary, network.longest_round_s()
-    laws = {"chunks": (result["dispatch"]["chunks"], 10 * MOST_RESULTS)}
+    laws = {"chunks": (result["dispatch"]["chunks"], 10 * MAX_RESULTS)}
     if longest_s is not None:
         laws["time"] = (result["round_s"], longest_s)
         if not (network.has_large_model and "churn" in network.faults):
@@ -53,14 +53,14 @@ class Liveness(unittest.TestCase):
         self.check(few_or_all(60, 400), has_large_model=True)
 
     def test_a_poor_protocol_breaks_the_laws(self):
-        network = next(one for number in range(1000) if (one := Network(str(number), False)).fault == "none"
-                       and one.kind == "equal" and one.count < 30 and one.shards > 100 * one.count)
+        network = next(drawn for number in range(1000) if (drawn := Network(str(number), False)).fault == "none"
+                       and drawn.kind == "equal" and drawn.count < 30 and drawn.shards > 100 * drawn.count)
         config = network.config()
         hasty = config["protocol"] | {"dispatch": {"queue": "guided"}, "deadline": 1.5 * network.latency_s}
         self.assertIn("work", broken_laws(network, config | {"protocol": hasty}))
         busy = config["protocol"] | {"message_time": min(1e6, network.longest_round_s() / 10), "deadline": 1e9}
         self.assertIn("time", broken_laws(network, config | {"protocol": busy}))
-        tiny_chunks = {"task": config["task"] | {"shards": 11 * MOST_RESULTS}, "protocol": {"dispatch": {}}}
+        tiny_chunks = {"task": config["task"] | {"shards": 11 * MAX_RESULTS}, "protocol": {"dispatch": {}}}
         self.assertIn("chunks", broken_laws(network, config | tiny_chunks))
 
 

@@ -5,7 +5,7 @@ import math
 import random
 
 SHARD_FLOP, LINK_BPS, HUB_BPS, RECEIPT_BYTES = 1e15, 1e8, 1e9, 256
-MOST_RESULTS, MOST_SHARDS = 20_000, 200_000  # Larger networks are drawn again.
+MAX_RESULTS, MAX_SHARDS = 20_000, 200_000  # Larger networks are drawn again.
 STAKE_SIGMAS = {"equal": 0, "skewed": 2, "very skewed": 3}
 FAULTS = ("none", "none", "crash", "crash", "leave", "death", "loss", "outage")
 
@@ -33,7 +33,7 @@ class Network:
             # Factoring needs so many chunks for each miner (Hummel, Schonberg and Flynn 1992).
             self.turns = 1 + math.log2(self.shards / self.count)
             results = self.passes * min(self.shards, self.count * (self.turns + 5 * self.ideal_s / self.up_s))
-            if results <= MOST_RESULTS and self.shards <= MOST_SHARDS:
+            if results <= MAX_RESULTS and self.shards <= MAX_SHARDS:
                 return
 
     def __str__(self):

@@ -90,9 +90,14 @@ class OutageNetwork:
     def groups(self) -> list[dict]:
         speeds = {"hit": self.speeds[: self.hit], "looping": [1] * self.looping, "steady": self.speeds[self.hit : self.miners]}
         return [
-            {"name": name, "count": len(own), "cores": self.cores, "speed": {"type": "explicit", "values": [1e9 * one for one in own]}}
-            for name, own in speeds.items()
-            if own
+            {
+                "name": name,
+                "count": len(values),
+                "cores": self.cores,
+                "speed": {"type": "explicit", "values": [1e9 * speed for speed in values]},
+            }
+            for name, values in speeds.items()
+            if values
         ]
 
     def config(self) -> dict:

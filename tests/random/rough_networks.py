@@ -6,7 +6,7 @@ import random
 from ordinary_networks import LINK_BPS, SHARD_FLOP, Network
 
 TROUBLES = ("pauses", "hub outages", "speeds", "slow link", "long shards", "fast cheats")
-MOST_MINERS = 300
+MAX_MINERS = 300
 
 
 class RoughNetwork(Network):
@@ -19,7 +19,7 @@ class RoughNetwork(Network):
             super().__init__(str(names.random()), has_large_model)
             self.marked = self.draw_marked()
             can_cheat = self.passes == 2 and self.count >= 10 and self.marked
-            if self.fault == "none" and self.count <= MOST_MINERS and (self.trouble != "fast cheats" or can_cheat):
+            if self.fault == "none" and self.count <= MAX_MINERS and (self.trouble != "fast cheats" or can_cheat):
                 break
         self.deadline_s = self.log_uniform(max(4 * self.latency_s, self.trip_s / 10), self.ideal_s)
         self.slow_bps = LINK_BPS / self.log_uniform(100, 1000)

@@ -83,13 +83,13 @@ class MessageTime(unittest.TestCase):
     def test_votes_take_their_time_also_beside_a_tree_and_in_asynchronous_mode(self) -> None:
         protocol = {"message_time": 0.01}
         votes = {"validators": [{"count": 3}], "consensus": "quorum"}
-        one = {"miners": [{}], "task": ONE_EACH, "protocol": protocol}
+        single = {"miners": [{}], "task": ONE_EACH, "protocol": protocol}
         for way in (
             {},
             {"exchange": {"type": "tree", "aggregators": 1}},
             {"protocol": protocol | {"mode": "asynchronous"}},
         ):
-            alone_s, voted_s = (end_s(run(**one | way | more)) for more in ({}, votes))
+            alone_s, voted_s = (end_s(run(**single | way | more)) for more in ({}, votes))
             # The proposer is asked once, and all three validators three times.
             self.assertAlmostEqual(voted_s - alone_s, 0.01 * 2 * (1 + 3 * 3), places=3, msg=way)
 

@@ -158,8 +158,12 @@ class Places(unittest.TestCase):
         self.assertNotIn("stops no message", only_hub.findings)
 
     def test_with_leaders_the_side_with_most_stake_goes_on(self) -> None:
-        places = [{"name": "here", "groups": ["near", "few"]}, {"name": "there", "groups": ["far", "many"]}]
-        fields = Validators.VOTES | {"rounds": 4, "miners": BASE["miners"], "network": self.REGIONS | {"regions": places}}
+        regions = [{"name": "here", "groups": ["near", "few"]}, {"name": "there", "groups": ["far", "many"]}]
+        fields = Validators.VOTES | {
+            "rounds": 4,
+            "miners": BASE["miners"],
+            "network": self.REGIONS | {"regions": regions},
+        }
         validators = [{"name": "few"}, {"name": "many", "count": 3}]
         for place in ("here", "there"):
             result = self.cut(place, start_s=0, validators=validators, **fields)
@@ -171,9 +175,9 @@ class Places(unittest.TestCase):
             summary = self.cut("there", task=STEPS, exchange=ring).summary
             self.assertEqual([region["lost_share"] for region in summary["regions"]], [0, 1])
         # The leader crashes while it waits for the far miners, so the updates of the near ones are lost as well.
-        places = [{"name": "here", "groups": ["near", "x"]}, self.PLACES[1]]
+        regions = [{"name": "here", "groups": ["near", "x"]}, self.PLACES[1]]
         summary = run(
-            network=self.REGIONS | {"regions": places},
+            network=self.REGIONS | {"regions": regions},
             validators=[{"name": "x", "count": 4}],
             consensus=Validators.VOTES["consensus"],
             faults={"churn": [{"groups": ["x"], "from": 2}]},

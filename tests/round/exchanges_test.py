@@ -53,8 +53,8 @@ def rewards(tables: Tables) -> list[str]:
 
 
 def regions(counts: tuple[int, ...], uplink: str) -> Config:
-    places = [{"name": f"r{index}", "count": count, "uplink": uplink} for index, count in enumerate(counts)]
-    return {"type": "regions", "link": LINK, "latency": 0, "regions": places}
+    entries = [{"name": f"r{index}", "count": count, "uplink": uplink} for index, count in enumerate(counts)]
+    return {"type": "regions", "link": LINK, "latency": 0, "regions": entries}
 
 
 def vote_s(config: Config) -> float:

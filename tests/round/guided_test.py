@@ -42,14 +42,14 @@ def modelled_chunks(stakes, speeds, shards, factor):
     median = next(shares[miner] for miner, above in zip(falling, sums, strict=True) if above >= 0.5)
     least = max(0.02 * shards, 1 / median)
     chunks, waiting, end_s = {}, shards, 0
-    free = [(0, place, miner) for place, miner in enumerate(falling)]
+    free = [(0, rank, miner) for rank, miner in enumerate(falling)]
     while free:
-        end_s, place, miner = heapq.heappop(free)
+        end_s, rank, miner = heapq.heappop(free)
         size = min(waiting, math.floor(shares[miner] * max(waiting / factor, least) + 1e-9))
         if size > 0:
             waiting -= size
             chunks.setdefault(miner, []).append(size)
-            heapq.heappush(free, (end_s + 2 * LATENCY_S + size * 1e9 / speeds[miner], place, miner))
+            heapq.heappush(free, (end_s + 2 * LATENCY_S + size * 1e9 / speeds[miner], rank, miner))
     return chunks, end_s
 
 

@@ -107,9 +107,11 @@ class Invariants(unittest.TestCase):
         }
         before = run(**config)
         name = before.tables["waits"][0]["link"]
-        places = {f"downlink of {region['name']}": (region, "downlink") for region in regions}
-        place, key = (link, "bandwidth") if name.startswith("miner ") else (places | {"hub": (hub, "bandwidth")})[name]
-        place[key] *= 100
+        downlinks = {f"downlink of {region['name']}": (region, "downlink") for region in regions}
+        section, key = (
+            (link, "bandwidth") if name.startswith("miner ") else (downlinks | {"hub": (hub, "bandwidth")})[name]
+        )
+        section[key] *= 100
         self.assertGreater(abs(run(**config).summary["virtual_time_s"] - before.summary["virtual_time_s"]), 1e-4, name)
 
     @for_random_cases
@@ -125,8 +127,8 @@ class Invariants(unittest.TestCase):
             protocol=draw.choice([{}, {"dispatch": {"steal": False}}]),
         )
         pay = result.column("miners", "reward")
-        for own in pay:
-            self.assertAlmostEqual(own / sum(pay), 1 / count, delta=0.08)
+        for amount in pay:
+            self.assertAlmostEqual(amount / sum(pay), 1 / count, delta=0.08)
 
     @for_random_cases
     def test_only_miners_that_are_present_set_the_steps(self, draw):

@@ -56,7 +56,7 @@ def outage(start: float, **fields) -> dict:
 class EqualMiners(unittest.TestCase):
     def test_each_completes_a_quorum_over_tcp_equally_often(self) -> None:
         quorum = {"deadline": 100, "quorum": 0.5}
-        places = [{"name": "near", "groups": ["b"]}, {"name": "far", "groups": ["a"], "downlink": "1 Gbit/s"}]
+        regions = [{"name": "near", "groups": ["b"]}, {"name": "far", "groups": ["a"], "downlink": "1 Gbit/s"}]
         base = {"rounds": 200, "task": RING["task"] | {"parameters": 8}, "miners": ONE_APART, "protocol": quorum}
         base["network"] = {"type": "star", "tcp": {}}
         for fields in (
@@ -64,7 +64,7 @@ class EqualMiners(unittest.TestCase):
             {"protocol": quorum | {"notice_leave": True}, "faults": outage(1e8, effect="leave")},
             {"exchange": "tree"},
             {"exchange": "tree", "protocol": quorum | {"verification": "audit"}, "task": BASE["task"] | {"shard_size": 99}},
-            {"exchange": "tree", "network": {"type": "regions", "tcp": {}, "latency": 0, "regions": places}},
+            {"exchange": "tree", "network": {"type": "regions", "tcp": {}, "latency": 0, "regions": regions}},
         ):
             with self.subTest(fields):
                 pay = column(run(**base | fields)["miners"], "reward")[:3]
@@ -72,10 +72,10 @@ class EqualMiners(unittest.TestCase):
 
     def test_no_place_in_a_region_or_a_tree_delivers_the_first_copy_more_often(self) -> None:
         copies = {"replication": {"copies": 2}}
-        places = [{"name": "hub", "count": 0}] + [{"name": name, "count": 2, "downlink": 1e8} for name in "ab"]
+        regions = [{"name": "hub", "count": 0}] + [{"name": name, "count": 2, "downlink": 1e8} for name in "ab"]
         base = {"rounds": 1000, "task": {"type": "synthetic", "shards_per_miner": 2}, "protocol": copies}
         for fields in (
-            {"network": {"type": "regions", "tcp": {}, "latency": "10 ms", "regions": places}},
+            {"network": {"type": "regions", "tcp": {}, "latency": "10 ms", "regions": regions}},
             {"exchange": {"type": "tree", "aggregators": 2}, "protocol": copies | {"message_time": "5 ms"}},
         ):
             with self.subTest(fields):

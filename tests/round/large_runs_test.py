@@ -18,8 +18,8 @@ class LargeRuns(unittest.TestCase):
         for name, miners in (("star", 34_000), ("graph", 9000), ("audit", 9000), ("reputation", 9000)):
             with self.subTest(name):
                 config = config_of(name, miners) | {"rounds": 2}
-                one, many = (run_tables(PROGRAM, config, ["--threads", threads]) for threads in ("1", "5"))
-                self.assertTrue(one == many)
+                single, many = (run_tables(PROGRAM, config, ["--threads", threads]) for threads in ("1", "5"))
+                self.assertTrue(single == many)
                 self.assertEqual([int(row["miner"]) for row in many["miners"]], list(range(miners)))
 
     def test_the_short_ways_under_churn_give_the_tables_of_the_general_ones(self):

@@ -251,20 +251,20 @@ class OwnLinks(unittest.TestCase):
             same = {"rounds": 4, "task": updates_of(1e6), "validators": [{"bandwidth": bps} for bps in links_bps]}
             same |= changes
             with self.subTest(network=network, changes=changes):
-                own = run({"check": 0, "link": "own"}, network=network, **same)
+                own_links = run({"check": 0, "link": "own"}, network=network, **same)
                 fixed = {bps: {**network, "hub": {"bandwidth": bps}} for bps in links_bps}
-                hubs = {bps: run({"check": 0}, network=one, **same) for bps, one in fixed.items()}
+                hubs = {bps: run({"check": 0}, network=variant, **same) for bps, variant in fixed.items()}
                 for turn, bps in enumerate(links_bps):
-                    times_s = (one.column("rounds", "duration_s")[turn] for one in (own, hubs[bps]))
+                    times_s = (result.column("rounds", "duration_s")[turn] for result in (own_links, hubs[bps]))
                     self.assertAlmostEqual(*times_s, 5)
-                self.assertAlmostEqual(busy_s(own), sum(busy_s(hubs[bps]) for bps in links_bps) / 4, delta=0.01)
+                self.assertAlmostEqual(busy_s(own_links), sum(busy_s(hubs[bps]) for bps in links_bps) / 4, delta=0.01)
 
     def test_a_run_names_the_link_that_decides_its_time(self) -> None:
         same = {"task": updates_of(1e7), "miners": [{"count": 5, "bandwidth": 1e9}]}
         self.assertIn("/consensus/leader/link", run({"check": 0}, **same).findings)
         self.assertNotIn("/consensus/leader/link", run({"check": 0}).findings)
-        own = run({"check": 0, "link": "own"}, network={"hub": {"bandwidth": 1e9}}, **same)
-        self.assertRegex(own.findings, "(?s)the cost of leaders leaves out.*/network/hub has no effect")
+        own_links = run({"check": 0, "link": "own"}, network={"hub": {"bandwidth": 1e9}}, **same)
+        self.assertRegex(own_links.findings, "(?s)the cost of leaders leaves out.*/network/hub has no effect")
 
 
 class EarlyVotes(unittest.TestCase):
@@ -326,7 +326,7 @@ class Transfers(unittest.TestCase):
             validators = [{"count": 4, "evaluation_time": 2, "evaluation_cost": TOKEN}]
             runs = [run(None, rounds=1, network=network, task=task)]
             runs += [run({"check": p}, rounds=1, network=network, task=task, validators=validators) for p in (0, 1)]
-            plain_s, sent_s, checked_s = (one.summary["virtual_time_s"] for one in runs)
+            plain_s, sent_s, checked_s = (result.summary["virtual_time_s"] for result in runs)
             self.assertAlmostEqual(sent_s - plain_s, latency_s + bits * max(1 / link, 3 / hub), 6)
             self.assertAlmostEqual(checked_s - sent_s, latency_s + 5 * bits * max(1 / link, 3 / hub) + 5 * 2, 6)
             self.assertEqual(runs[2].summary["quorum"]["leaders"]["check_cost"], 3 * 5)

@@ -44,7 +44,7 @@ def end_s(task: dict, **fields) -> float:
 
 def shares_of_pay(tables: dict) -> list[float]:
     pay = column(tables["miners"], "reward")
-    return [round(one / sum(pay), 6) for one in pay]
+    return [round(amount / sum(pay), 6) for amount in pay]
 
 
 def list_schedule_s(seconds: list[float], cores: int) -> float:
@@ -64,7 +64,9 @@ class Command:
             Path(scratch, "log.csv").write_text(log)
             words = [PROGRAM, name, file, "--out", folder, *flags]
             ended = subprocess.run(words, capture_output=True, text=True, check=False, timeout=300)
-            self.files = {one.name: one.read_text() for one in folder.glob("*.*") if one.suffix in (".json", ".csv")}
+            self.files = {
+                path.name: path.read_text() for path in folder.glob("*.*") if path.suffix in (".json", ".csv")
+            }
         self.status, self.said = ended.returncode, " ".join((ended.stdout + ended.stderr).split())
 
     @property
@@ -190,8 +192,8 @@ class Values(unittest.TestCase):
 
     def test_threads_change_nothing(self):
         task = NO_SIZES | {"shards": 140_000, "shard_time": LOGNORMAL}
-        one, three = (Command("run", task, "--threads", threads).summary["digest"] for threads in "13")
-        self.assertEqual(one, three)
+        single, three = (Command("run", task, "--threads", threads).summary["digest"] for threads in "13")
+        self.assertEqual(single, three)
 
     def test_equal_values_are_equal_shards(self):
         miners = [{"count": 2, "cores": 2}]

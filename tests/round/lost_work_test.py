@@ -90,7 +90,9 @@ class LostWork(unittest.TestCase):
                 done = {(row["round"], shard) for row in counted for shard in shards_of(row, len(lengths))}
                 self.assertGreater(summary["lost_share"], 0)
                 self.assertAlmostEqual(summary["lost_share"], 1 - len(done) / (3 * len(lengths)))
-                self.assertAlmostEqual(summary["lost_work_share"], 1 - sum(lengths[one] for _, one in done) / (3 * sum(lengths)))
+                self.assertAlmostEqual(
+                    summary["lost_work_share"], 1 - sum(lengths[shard] for _, shard in done) / (3 * sum(lengths))
+                )
 
     def test_an_asynchronous_run_loses_the_work_of_its_failed_assignments(self):
         for (name, design), seed in itertools.product(ASYNCHRONOUS.items(), (1, 2)):
@@ -99,7 +101,7 @@ class LostWork(unittest.TestCase):
                 summary, history, _ = run(job(lengths, seed=seed, rounds=40, miners=[{"count": 8}]) | design)
                 ended = [row for row in history if row["outcome"] != "not_needed"]
                 work = [sum(lengths[shard] for shard in shards_of(row, len(lengths))) for row in ended]
-                lost = sum(own for own, row in zip(work, ended, strict=True) if row["outcome"] != "counted")
+                lost = sum(amount for amount, row in zip(work, ended, strict=True) if row["outcome"] != "counted")
                 self.assertGreater(lost, 0)
                 self.assertAlmostEqual(summary["lost_work_share"], lost / sum(work))
 

@@ -97,8 +97,8 @@ def draw_network(seed: int, number: int, *, plain: bool = False) -> Network:
         way,
         hub=Node(1, 0, count * draw.uniform(5e6, 5e7)),
         miners=[
-            Node(1e9 * draw.lognormvariate(0, 0.5), draw.uniform(0.002, 0.06), draw.uniform(1e7, 1e8), shards=own)
-            for own in shards
+            Node(1e9 * draw.lognormvariate(0, 0.5), draw.uniform(0.002, 0.06), draw.uniform(1e7, 1e8), shards=held)
+            for held in shards
         ],
         shard_bytes=draw.randint(5_000, 40_000),
         update_bytes=draw.randint(500_000, 2_000_000),

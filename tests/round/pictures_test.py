@@ -33,43 +33,43 @@ class Slice(NamedTuple):
 def crossings(slices: list[Slice]) -> list[Slice]:
     """Returns the slices that begin inside another one and end after it, which the format forbids."""
     found, ends = [], []
-    for one in sorted(slices, key=lambda one: (one.begin_ns, -one.end_ns)):
-        ends = [end for end in ends if end > one.begin_ns]
-        if one.end_ns < one.begin_ns or (ends and one.end_ns > ends[-1]):
-            found.append(one)
-        ends.append(one.end_ns)
+    for span in sorted(slices, key=lambda span: (span.begin_ns, -span.end_ns)):
+        ends = [end for end in ends if end > span.begin_ns]
+        if span.end_ns < span.begin_ns or (ends and span.end_ns > ends[-1]):
+            found.append(span)
+        ends.append(span.end_ns)
     return found
 
 
 def slices_by_lane(events: list[dict]) -> dict[str, list[Slice]]:
-    names = {(one["pid"], one["tid"]): one["args"]["name"] for one in events if one["name"] == "thread_name"}
+    names = {(event["pid"], event["tid"]): event["args"]["name"] for event in events if event["name"] == "thread_name"}
     lanes = defaultdict(list)
-    for event in (one for one in events if one["ph"] == "X"):
+    for event in (event for event in events if event["ph"] == "X"):
         begin_ns = round(1000 * event["ts"])
-        one = Slice(begin_ns, begin_ns + round(1000 * event["dur"]), event["name"], event.get("args"))
-        lanes[names[event["pid"], event["tid"]]].append(one)
+        span = Slice(begin_ns, begin_ns + round(1000 * event["dur"]), event["name"], event.get("args"))
+        lanes[names[event["pid"], event["tid"]]].append(span)
     return lanes
 
 
 class Pictures:
     def __init__(self, file: Path | None = None, flags: tuple[str, ...] = (), **fields: object) -> None:
         with tempfile.TemporaryDirectory() as scratch:
-            own, out = Path(scratch, "network.json"), Path(scratch, "run")
-            own.write_text(json.dumps({"seed": 1, "rounds": 1, **fields}))
-            words = [PROGRAM, "run", file or own, "--trace", "--quiet", "--threads", "1", "--out", out, *flags]
+            written, out = Path(scratch, "network.json"), Path(scratch, "run")
+            written.write_text(json.dumps({"seed": 1, "rounds": 1, **fields}))
+            words = [PROGRAM, "run", file or written, "--trace", "--quiet", "--threads", "1", "--out", out, *flags]
             ended = subprocess.run(words, capture_output=True, text=True, check=False)
             if ended.returncode != 0:
                 raise RuntimeError(ended.stderr)
-            self.files = {one.stem: json.loads(one.read_text()) for one in out.glob("*.json")}
+            self.files = {path.stem: json.loads(path.read_text()) for path in out.glob("*.json")}
             self.compute_s = [float(row["compute_s"]) for row in read_table((out / "miners.csv").read_text())]
         self.trace = slices_by_lane(self.files["trace"]["traceEvents"])
 
     def slices(self, miner: int, name: str) -> list[Slice]:
-        own = [slices for lane, slices in self.trace.items() if re.match(rf"miner {miner} ", lane)]
-        return [one for slices in own for one in slices if one.name == name]
+        lanes = [slices for lane, slices in self.trace.items() if re.match(rf"miner {miner} ", lane)]
+        return [span for slices in lanes for span in slices if span.name == name]
 
     def traced_s(self, miner: int, name: str) -> float:
-        return sum(one.end_ns - one.begin_ns for one in self.slices(miner, name)) / 1e9
+        return sum(span.end_ns - span.begin_ns for span in self.slices(miner, name)) / 1e9
 
     def bars(self, miner: int, activity: str) -> list[dict]:
         (lane,) = (lane for lane in self.files["timeline"]["lanes"] if lane["miner"] == miner)
@@ -132,7 +132,7 @@ class LanesOfCores(unittest.TestCase):
 
 class Traces(unittest.TestCase):
     def expect_nesting(self, run: Pictures) -> None:
-        self.assertIn("compute", {one.name for slices in run.trace.values() for one in slices})
+        self.assertIn("compute", {span.name for slices in run.trace.values() for span in slices})
         for lane, slices in run.trace.items():
             self.assertEqual(crossings(slices)[:1], [], lane)
 
@@ -162,12 +162,12 @@ class Traces(unittest.TestCase):
             self.expect_nesting(run)
             for miner, compute_s in enumerate(run.compute_s):
                 self.assertAlmostEqual(run.traced_s(miner, "compute") / workers, compute_s, 6)
-            sent_bytes = sum(one.arguments["bytes"] for one in run.slices(0, "assignment"))
-            self.assertEqual(sent_bytes, 5e6 * sum(one.arguments["shards"] for one in run.slices(0, "compute")))
+            sent_bytes = sum(span.arguments["bytes"] for span in run.slices(0, "assignment"))
+            self.assertEqual(sent_bytes, 5e6 * sum(span.arguments["shards"] for span in run.slices(0, "compute")))
 
     def test_overlapping_outages_nest(self) -> None:
         windows = [{"from": begin, "until": begin + 3, "groups": ["spot"]} for begin in (3, 1)]
-        faults = {"churn": [{"effect": "pause", **one} for one in windows], "partitions": windows}
+        faults = {"churn": [{"effect": "pause", **window} for window in windows], "partitions": windows}
         run = Pictures(task=shards(2), miners=[{}, {"name": "spot"}], faults=faults, protocol={"deadline": "60 s"})
         self.expect_nesting(run)
         self.assertEqual(run.traced_s(1, "down"), 6)

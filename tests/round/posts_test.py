@@ -39,8 +39,10 @@ class Posts(unittest.TestCase):
                 self.assertEqual(scattered.summary["outcomes"], single.summary["outcomes"])
                 self.assertEqual(scattered.column("rounds", "messages"), single.column("rounds", "messages"))
                 for name in ("duration_s", "bytes"):
-                    for one, other in zip(scattered.column("rounds", name), single.column("rounds", name), strict=True):
-                        self.assertAlmostEqual(one / other, 1, places=5)
+                    for value, other in zip(
+                        scattered.column("rounds", name), single.column("rounds", name), strict=True
+                    ):
+                        self.assertAlmostEqual(value / other, 1, places=5)
 
     def test_asynchronous_votes_take_as_long_as_synchronous_ones(self):
         network = {

@@ -117,7 +117,11 @@ def main() -> int:
     draw = draw_queue_network if options.queue else draw_busy_network if options.busy else draw_network
     networks = {number: draw(options.seed, number, plain=options.plain) for number in numbers}
     if options.plain_retries:
-        networks = {number: replace(one, plain_retries=True) for number, one in networks.items() if one.way == "dispatch"}
+        networks = {
+            number: replace(network, plain_retries=True)
+            for number, network in networks.items()
+            if network.way == "dispatch"
+        }
     failed: Counter[str] = Counter()
     largest = 0.0
     for number, network in networks.items():

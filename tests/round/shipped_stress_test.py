@@ -13,7 +13,7 @@ from pathlib import Path
 
 PROGRAM, IS_FULL = sys.argv[1], "--full" in sys.argv
 CONFIGS = Path(__file__).resolve().parents[2] / "configs"
-MOST_MINERS = 1000
+MAX_MINERS = 1000
 
 
 def needs_simulated_time(config):
@@ -35,8 +35,8 @@ def networks():
 
 def shortening(config):
     flags = ["--messages", "1", "--set", f"/rounds={min(config['rounds'], 5)}"]
-    is_large = sum(group.get("count", 1) for group in config["miners"]) > MOST_MINERS
-    return flags + (["--nodes", str(MOST_MINERS)] if is_large else [])
+    is_large = sum(group.get("count", 1) for group in config["miners"]) > MAX_MINERS
+    return flags + (["--nodes", str(MAX_MINERS)] if is_large else [])
 
 
 class Shipped(unittest.TestCase):

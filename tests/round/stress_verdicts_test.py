@@ -40,10 +40,10 @@ class StressVerdicts(unittest.TestCase):
         self.assertRegex(text, r"range of the repetitions.* 10 1 [\d,.]+ to [\d,.]+ .* 10 2 [\d,.]+ to [\d,.]+ ")
         with (self.folder / "out/stress.csv").open() as table:
             for cell, row in zip(self.summary("out")["cells"], csv.DictReader(table), strict=True):
-                rates = [one["messages_a_second"] for one in cell["repetitions"]]
+                rates = [repetition["messages_a_second"] for repetition in cell["repetitions"]]
                 found = [float(row[f"{which}messages_a_second"]) for which in ("least_", "", "most_")]
                 self.assertEqual((len(rates), found), (3, [min(rates), statistics.median(rates), max(rates)]))
-                worst = max(one["corrected_latency_s"][2] for one in cell["repetitions"])
+                worst = max(repetition["corrected_latency_s"][2] for repetition in cell["repetitions"])
                 self.assertEqual(float(row["most_p99_s"]), worst)
         self.assertIn("repetitions", self.said("stress", *LOAD, "--repetitions", "0", status=2))
 
@@ -225,10 +225,10 @@ class StressVerdicts(unittest.TestCase):
         self.said("stress", *LOAD, "--repetitions", "3", "--out", "a")
         self.said("stress", *LOAD, "--repetitions", "3", "--out", "b")
         for rates, status, words in (([90, 100, 110], 0, "within the spread"), ([990, 1000, 1010], 1, "+900.0 %")):
-            for name, own in (("a", [99, 100, 101]), ("b", rates)):
+            for name, measured in (("a", [99, 100, 101]), ("b", rates)):
                 summary = self.summary(name)
-                summary["cells"][0] |= {"messages_a_second": own[1]}
-                summary["cells"][0]["repetitions"] = [{"messages_a_second": rate} for rate in own]
+                summary["cells"][0] |= {"messages_a_second": measured[1]}
+                summary["cells"][0]["repetitions"] = [{"messages_a_second": rate} for rate in measured]
                 (self.folder / name / "summary.json").write_text(json.dumps(summary))
             self.assertIn(words, self.said("diff", "a", "b", status=status))
             self.said("report", "a", "b")

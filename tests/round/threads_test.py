@@ -193,8 +193,8 @@ class RealThreads(unittest.TestCase):
     def test_scale_compares_threads_on_either_clock(self):
         for clock in ("virtual", "wall"):
             flags = ("--nodes", "6", "--threads", "1,2", "--repetitions", "1", "--clock", clock)
-            one, two = read_table(command("scale", BASE, "times.csv", *flags))
-            self.assertAlmostEqual(float(two["thread_speed_up"]), float(one["wall_s"]) / float(two["wall_s"]))
+            single, two = read_table(command("scale", BASE, "times.csv", *flags))
+            self.assertAlmostEqual(float(two["thread_speed_up"]), float(single["wall_s"]) / float(two["wall_s"]))
 
 
 class Asynchronous(unittest.TestCase):

@@ -51,11 +51,11 @@ def job(stakes, design, shards=100_000, seed=1):
     token, flops = sum(stakes) / 1e6, 1e9 * shards / IDEAL_S / sum(speeds)
 
     def group(name):
-        own = [miner for miner in range(len(stakes)) if design.is_marked(miner) == (name == "marked")]
+        members = [miner for miner in range(len(stakes)) if design.is_marked(miner) == (name == "marked")]
         return {
             "name": name,
-            "stake": {"type": "explicit", "values": [max(1e-4, round(stakes[miner] / token, 6)) for miner in own]},
-            "speed": {"type": "explicit", "values": [max(shards / 500, speeds[miner] * flops) for miner in own]},
+            "stake": {"type": "explicit", "values": [max(1e-4, round(stakes[miner] / token, 6)) for miner in members]},
+            "speed": {"type": "explicit", "values": [max(shards / 500, speeds[miner] * flops) for miner in members]},
         }
 
     return {

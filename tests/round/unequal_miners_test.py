@@ -208,9 +208,9 @@ class Speeds(unittest.TestCase):
         for more in ({}, {"reputation": {}}, {"dispatch": {"chunk": 1000, "steal": False}}):
             rules = more | {"verification": {"type": "audit", "probability": 0.5}}
             result = run([{"count": 9}, {"behavior": "free_rider"}], rules, rounds=20, allocation={"weighting": "measured_speed"})
-            own = [row for row in result.tables["history"] if row["miner"] == "9"]
-            caught = [row["outcome"] for row in own].index("rejected")
-            self.assertLessEqual(max(int(row["shards"]) for row in own[caught + 1 :]), 100)
+            of_cheat = [row for row in result.tables["history"] if row["miner"] == "9"]
+            caught = [row["outcome"] for row in of_cheat].index("rejected")
+            self.assertLessEqual(max(int(row["shards"]) for row in of_cheat[caught + 1 :]), 100)
 
 
 class Attackers(unittest.TestCase):

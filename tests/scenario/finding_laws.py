@@ -14,7 +14,7 @@ from typing import Any
 Finding = dict[str, Any]
 Row = dict[str, str]
 
-LEAST_WORK = 0.9 - 1e-9  # as a share of the most
+MIN_WORK = 0.9 - 1e-9  # as a share of the most
 CIRCUMSTANCES = ("link", "start")  # the axes of the tested sweeps that nobody chooses
 UNITS = {"ns": 1e-9, "µs": 1e-6, "ms": 1e-3, "s": 1, "min": 60, "h": 3600, "d": 86400}
 UNITS |= {"%": 0.01, "point": 0.01, "points": 0.01, "kB": 1e3, "MB": 1e6, "GB": 1e9, "TB": 1e12}
@@ -31,7 +31,7 @@ def read_rows(path: Path) -> list[Row]:
 
 
 def answer_of(findings: list[Finding]) -> str:
-    return " ".join(one["clause"] for one in findings if one["rank"] in ("answer", "warning"))
+    return " ".join(finding["clause"] for finding in findings if finding["rank"] in ("answer", "warning"))
 
 
 def written_number(text: str) -> tuple[float, float]:
@@ -58,12 +58,12 @@ def rows_of(folder: Path, figure: Finding) -> list[Row]:
 
 
 def verdict_of(findings: list[Finding]) -> Finding:
-    return next(one for one in findings if one["rank"] == "answer")
+    return next(finding for finding in findings if finding["rank"] == "answer")
 
 
 def stored_number(folder: Path, figure: Finding) -> float:
     if "formula" in figure:
-        operands = {letter: stored_number(folder, place) for letter, place in figure["from"].items()}
+        operands = {letter: stored_number(folder, source) for letter, source in figure["from"].items()}
         return float(eval(figure["formula"], {"__builtins__": {}}, operands))
     if "column" in figure:
         values = [float(row[figure["column"]]) for row in rows_of(folder, figure) if row[figure["column"]]]
@@ -107,7 +107,7 @@ def rows_with_less_work(folder: Path) -> list[Row]:
     def work(row: Row) -> float:
         return statistics.fmean(float(other["useful_shards"]) for other in alike(row, axes))
 
-    return [row for row in rows if work(row) <= LEAST_WORK * max(map(work, alike(row, list(CIRCUMSTANCES))))]
+    return [row for row in rows if work(row) <= MIN_WORK * max(map(work, alike(row, list(CIRCUMSTANCES))))]
 
 
 def like_with_like(folder: Path, findings: list[Finding]) -> list[str]:
@@ -126,16 +126,16 @@ def like_with_like(folder: Path, findings: list[Finding]) -> list[str]:
 
 def agrees_with_table(folder: Path, findings: list[Finding]) -> list[str]:
     """Law 3, for a sweep that is judged by its time: no option that does enough work is faster than the chosen one."""
-    chosen = next((one for one in findings if one["clause"].startswith("Lowest")), None)
+    chosen = next((finding for finding in findings if finding["clause"].startswith("Lowest")), None)
     if chosen is None:
         return []
     figure = chosen["figures"][0]
     options: dict[tuple[str, ...], list[Row]] = {}
     for row in read_rows(folder / "sweep.csv"):
         options.setdefault(tuple(row[axis] for axis in figure["where"]), []).append(row)
-    if (own := rows_of(folder, figure)) not in options.values():
+    if (chosen_rows := rows_of(folder, figure)) not in options.values():
         return []  # The mean leaves out some runs.
-    mean = statistics.fmean(float(row[figure["column"]]) for row in own)
+    mean = statistics.fmean(float(row[figure["column"]]) for row in chosen_rows)
     idle = rows_with_less_work(folder)
     broken = [
         f"{name} is faster: {chosen['clause']}"
@@ -150,16 +150,18 @@ def agrees_with_table(folder: Path, findings: list[Finding]) -> list[str]:
 def agrees_with_baselines(summary: Finding, findings: list[Finding]) -> list[str]:
     """Law 3, for an attacked run: an advised rule beats the run's own and keeps half of the accuracy."""
     baselines = summary.get("attack", {}).get("baselines", [])
-    verdict = next((one for one in findings if (one["topic"], one["rank"]) == ("rules", "answer")), None)
+    verdict = next(
+        (finding for finding in findings if (finding["topic"], finding["rank"]) == ("rules", "answer")), None
+    )
     if verdict is None:
         return []
     figure = verdict["figures"][0]
     _, _, _, index, measure = figure["pointer"].split("/")
     chosen = baselines[int(index)]
-    honest = next(one[measure] for one in baselines if not one["attacked"])
+    honest = next(baseline[measure] for baseline in baselines if not baseline["attacked"])
     is_right = chosen["attacked"] and chosen["aggregation"] == figure["subject"]
     broken = [] if is_right and chosen[measure] > max(baselines[0][measure], honest / 2) else [verdict["clause"]]
-    rows = sum(one["topic"] == "compare" for one in findings)
+    rows = sum(finding["topic"] == "compare" for finding in findings)
     return broken + ([] if rows == len(baselines) else ["the table lacks a rule that was tried"])
 
 
@@ -173,7 +175,9 @@ def answers_the_question(summary: Finding, findings: list[Finding]) -> list[str]
     if not summary["judgement"]["usable"]:
         wanted = {"outcome"}
     broken = [] if first["topic"] in wanted else [f"expected {wanted}: {first['clause']}"]
-    key_figures = [figure.get("pointer") for one in findings if one["rank"] == "card" for figure in one["figures"]]
+    key_figures = [
+        figure.get("pointer") for finding in findings if finding["rank"] == "card" for figure in finding["figures"]
+    ]
     if summary["lost_share"] > 0 and "/lost_share" not in key_figures:
         broken.append("the loss is not shown")
     return broken

@@ -112,7 +112,7 @@ class Commands(unittest.TestCase):
         shutil.rmtree(self.out, ignore_errors=True)
         self.text = self.program(name, *options, status=status).stdout
         stored = laws.read_json(self.out / "findings.json")
-        self.findings = [one for one in stored if one.get("shown", True)]
+        self.findings = [finding for finding in stored if finding.get("shown", True)]
         self.answer = laws.answer_of(self.findings)
         self.assertEqual(laws.own_figures(self.out, stored) + laws.readable(self.text), [])
         shown = [figure["text"] for figure in laws.verdict_of(self.findings)["figures"]]
@@ -125,7 +125,7 @@ class Commands(unittest.TestCase):
         self.command("sweep", {"base": self.write("base.json", base), **sweep})
 
     def findings_of(self, rank):
-        return [one["clause"] for one in self.findings if one["rank"] == rank]
+        return [finding["clause"] for finding in self.findings if finding["rank"] == rank]
 
     def stored(self, name="summary.json"):
         return laws.read_json(self.out / name)
@@ -142,7 +142,7 @@ class Laws(Commands):
         miners = [{"count": 13}, ATTACKED["miners"][1] | {"count": 4}]
         self.command("run", ATTACKED | {"seed": 880, "miners": miners, "aggregation": "trimmed_mean"})
         self.assertEqual(laws.agrees_with_baselines(self.stored(), self.findings), [])
-        compared = [one["clause"] for one in self.findings if one["topic"] == "compare"]
+        compared = [finding["clause"] for finding in self.findings if finding["topic"] == "compare"]
         self.assertRegex("\n".join(compared), "trimmed_mean, attacked yes, .* byzantine_share 23.6 %")
 
     def test_random_runs(self):
@@ -291,9 +291,9 @@ class Choices(Commands):
         }
         miners = [{"count": 12}, {"count": 6, "behavior": {"type": "sign_flip", "scale": 5}}]
         self.command("run", ATTACKED | {"task": task, "miners": miners})
-        accuracies = {one["name"]: one["test_accuracy"] for one in self.stored()["attack"]["baselines"]}
+        accuracies = {baseline["name"]: baseline["test_accuracy"] for baseline in self.stored()["attack"]["baselines"]}
         self.assertLess(accuracies["attacked under trimmed_mean"], accuracies["nobody attacks"] / 2)
-        self.assertNotIn("rules", [one["topic"] for one in self.findings])
+        self.assertNotIn("rules", [finding["topic"] for finding in self.findings])
         self.assertEqual(self.stored("advice.json"), [])
 
     def test_a_metric_names_an_element_and_a_changing_index_is_warned_of(self):
@@ -315,7 +315,7 @@ class Baselines(Commands):
         ]
         sweep = {"axes": axes, "repetitions": 2, "metrics": ["virtual_time_s"], "baseline": {"rounds": 2}}
         self.sweep(HOMES | {"miners": [{"count": 4}]}, sweep)
-        rows = [one["clause"] for one in self.findings if (one["topic"], one["rank"]) == CELL]
+        rows = [finding["clause"] for finding in self.findings if (finding["topic"], finding["rank"]) == CELL]
         self.assertEqual([re.search("to baseline (.)", row)[1] for row in rows], list("-b+-++"))
 
 
@@ -328,7 +328,7 @@ class Averages(Commands):
         self.sweep(ATTACKED, {"axes": axes, "repetitions": 2, "metrics": ["test_accuracy"]})
         self.assertGreater(laws.verdict_of(self.findings)["figures"][0]["value"], 0.8)
         self.assertIn("except where all choices fail", self.text)
-        cells = [one["clause"] for one in self.findings if (one["topic"], one["rank"]) == CELL]
+        cells = [finding["clause"] for finding in self.findings if (finding["topic"], finding["rank"]) == CELL]
         self.assertEqual(["in 2 of 2 runs" in cell for cell in cells], [False, True, True, False, False, True])
 
     def test_a_choice_shows_its_price_in_another_metric(self):
@@ -338,7 +338,9 @@ class Averages(Commands):
         metrics = ["/verification/error_rate", "/verification/overhead"]
         self.sweep(base, {"axes": [axis], "repetitions": 3, "metrics": metrics})
         self.assertEqual(self.stored("advice.json")[0]["choice"], "share 0.9")
-        rare, often = (one["figures"][1]["value"] for one in self.findings if (one["topic"], one["rank"]) == CELL)
+        rare, often = (
+            finding["figures"][1]["value"] for finding in self.findings if (finding["topic"], finding["rank"]) == CELL
+        )
         self.assertLess(rare, often)
 
     def test_an_easier_problem_is_no_choice(self):
@@ -372,7 +374,7 @@ class Runs(Commands):
 
     def test_cards_are_findings(self):
         self.command("run", THREE_SPEEDS | {"protocol": {"deadline": "2.6 s"}})
-        cards = {one["topic"]: one["clause"] for one in self.findings if one["rank"] == "card"}
+        cards = {finding["topic"]: finding["clause"] for finding in self.findings if finding["rank"] == "card"}
         self.assertEqual(cards, {"time of a round": "2.6 s", "lost work": "5.0 %", "pay/unpaid_share": "5.0 %"})
 
     def test_derived_numbers_follow_from_their_places(self):
@@ -393,7 +395,7 @@ class Runs(Commands):
 
     def test_an_attack_is_not_called_harmless_without_a_comparison(self):
         self.command("run", ATTACKED | {"aggregation": "trimmed_mean", "report": {"attack_baselines": False}})
-        self.assertNotIn("compare", [one["topic"] for one in self.findings])
+        self.assertNotIn("compare", [finding["topic"] for finding in self.findings])
         self.assertNotIn("lost to the attack", str(self.findings))
         self.assertRegex(self.text, r" 2 +sign_flip")
 

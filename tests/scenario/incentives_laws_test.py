@@ -51,8 +51,8 @@ def words(study):
 
 def verdict_agrees_with_the_tables(study):
     summary = study["summary.json"]
-    own = [row for row in study["deviations"] if row["network"] == "0"]
-    gains = any(row["verdict"] == "profitable" for row in own)
+    deviations = [row for row in study["deviations"] if row["network"] == "0"]
+    gains = any(row["verdict"] == "profitable" for row in deviations)
     assert gains == (summary["honesty"] == "exploitable") == ("is not the best response" in words(study))
     assert gains == any(row["verdict"] == "profitable" for row in summary["deviations"])
     assert gains or not any(row["members"] == 1 for row in summary["coalitions"])
@@ -65,8 +65,8 @@ def verdict_agrees_with_the_tables(study):
 def every_deviation_is_tried_or_named(study):
     summary = study["summary.json"]
     known = {(row["group"], row["name"]) for row in summary["deviations"] + summary["not_tried"]}
-    for built_in, own in (("free_rider", "ride"), ("identities", "split"), ("copier", ""), ("leave", "")):
-        assert {("miners", built_in), ("miners", own)} & known, built_in
+    for built_in, custom in (("free_rider", "ride"), ("identities", "split"), ("copier", ""), ("leave", "")):
+        assert {("miners", built_in), ("miners", custom)} & known, built_in
     assert bool(summary["not_tried"]) == ("  not tried " in study["text"])
 
 
@@ -97,8 +97,8 @@ def gains_follow_from_their_pairs(study):
             continue
         subject = ("0", row["group"], row["name"], row["member"].split()[1], "1")
         keys = ("network", "group", "name", "member", "members")
-        own = {pair["seed"]: pair for pair in study["pairs"] if tuple(pair[key] for key in keys) == subject}
-        pairs = [own[seed] for seed in certifying_seeds(study, row["pairs"])]
+        by_seed = {pair["seed"]: pair for pair in study["pairs"] if tuple(pair[key] for key in keys) == subject}
+        pairs = [by_seed[seed] for seed in certifying_seeds(study, row["pairs"])]
         gained = sum(float(pair["deviating"]) - float(pair["honest"]) for pair in pairs)
         assert abs(gained / sum(float(pair[row["share_of"]]) for pair in pairs) - row["gain"]) < 1e-9, row
 
@@ -257,9 +257,9 @@ class Cases(unittest.TestCase):
 
     # Work costs half of its pay, and a free rider loses the share of its pay that is audited.
     def test_a_group_that_cheats_in_the_config_is_measured_against_honest_work(self):
-        own = [RIDE | {"group": "cheats"}, SPLIT | {"group": "cheats"}]
+        deviations = [RIDE | {"group": "cheats"}, SPLIT | {"group": "cheats"}]
         audits = {"verification": {"type": "audit", "probability": 1}}
-        config = network({}, own, game={"dynamics": True, "repairs": []}, protocol=audits)
+        config = network({}, deviations, game={"dynamics": True, "repairs": []}, protocol=audits)
         study = play(config | {"miners": with_a_cheat(840), "allocation": "largest_remainder"})
         gains = {row["name"]: row["gain"] for row in study["summary.json"]["deviations"]}
         self.assertAlmostEqual(gains["ride"], -0.5, places=4)

@@ -70,9 +70,9 @@ class Folder(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stderr)
         return tables(self.scratch / out)
 
-    def disturb(self, *words, place, step, by=None):
-        """Sends a signal before a rename of a file whose path begins with `place`, or lets that rename fail."""
-        variables = [f"LD_PRELOAD={FAULTY_DISK}", f"FAULTY_DISK={place}", f"FAULTY_CALL=rename:{step}"]
+    def disturb(self, *words, prefix, step, by=None):
+        """Sends a signal before a rename of a file whose path begins with `prefix`, or lets that rename fail."""
+        variables = [f"LD_PRELOAD={FAULTY_DISK}", f"FAULTY_DISK={prefix}", f"FAULTY_CALL=rename:{step}"]
         variables += [f"FAULTY_SIGNAL={by.value}"] if by else []
         return self.call(*words, "--out", self.out, "--quiet", variables=variables)
 
@@ -148,7 +148,7 @@ class Folder(unittest.TestCase):
         expected = self.complete(*RUN, out="whole")
         for by in (signal.SIGINT, signal.SIGKILL):
             self.make_folder(0o700)
-            self.disturb(*RUN, place=self.working_folder(".checkpoints"), step=3, by=by)
+            self.disturb(*RUN, prefix=self.working_folder(".checkpoints"), step=3, by=by)
             self.assertTrue(self.working_folder(".checkpoints").exists())
             self.assertEqual({path.stat().st_mode & 0o77 for path in self.scratch.glob("out*")}, {0})
             self.assertEqual("unfinished" in self.call("report", "out").stderr, by == signal.SIGKILL)
@@ -162,7 +162,7 @@ class Folder(unittest.TestCase):
         for step, flags in ((1, []), (files // 2, ["--force"]), (files, ["--resume"])):
             self.complete(*run, "--force", "--rounds", "3", "--history")
             (self.out / "notes").write_text("mine")
-            killed = self.disturb(*run, "--force", place=f"{self.out}/", step=step, by=signal.SIGKILL)
+            killed = self.disturb(*run, "--force", prefix=f"{self.out}/", step=step, by=signal.SIGKILL)
             self.assertEqual(killed.returncode, -signal.SIGKILL)
             self.assertFalse((self.out / "summary.json").exists())
             self.assertIn("unfinished", self.call("report", "out").stderr)
@@ -172,7 +172,7 @@ class Folder(unittest.TestCase):
             self.assert_nothing_is_left()
 
     def test_a_failure_names_the_folder_with_the_whole_result(self):
-        failed = self.disturb("run", "network.json", place=f"{self.out}/", step=2)
+        failed = self.disturb("run", "network.json", prefix=f"{self.out}/", step=2)
         self.assertEqual(failed.returncode, 1)
         self.assertIn(f"the result is in {self.working_folder('.partial-1')}", failed.stderr)
         self.assertEqual(self.call("report", self.working_folder(".partial-1")).returncode, 0)

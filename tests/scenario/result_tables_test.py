@@ -113,7 +113,11 @@ class Results(unittest.TestCase):
                 with self.subTest(planted=planted, command=line):
                     shown = json.dumps([part for part in self.parts(line, out) if part["rank"] != "detail"])
                     if (stored := self.folder / out / "findings.json").exists():
-                        kinds = [one["kind"] for one in json.loads(stored.read_text()) if one["rank"] == "warning"]
+                        kinds = [
+                            finding["kind"]
+                            for finding in json.loads(stored.read_text())
+                            if finding["rank"] == "warning"
+                        ]
                         self.assertNotIn("other", kinds)
                     if planted:
                         self.assertEqual([text for text in texts_of(planted) if text not in shown], [], shown)
@@ -200,7 +204,7 @@ class Results(unittest.TestCase):
         self.assertNotIn("Bottleneck at 32 nodes: faults", json.dumps(parts))
         advice = json.loads((self.folder / "out/advice.json").read_text())
         self.assertTrue(advice)
-        self.assertEqual([one for one in advice if "/faults/churn" in one["set"]], [])
+        self.assertEqual([option for option in advice if "/faults/churn" in option["set"]], [])
 
     def test_a_farm_with_evictions_is_advised_backups_and_is_not_in_step(self):
         self.write(FARM)
@@ -268,8 +272,8 @@ class Results(unittest.TestCase):
             lines = self.on_terminal(line, 80, TERM="dumb").splitlines()
             self.assertRegex(lines[-1], r"^  report       \S+\.html$", line)
             # Progress and estimates are single lines, which only the terminal wraps.
-            results = [one for one in lines if one.startswith(("  ", "warning:"))]
-            self.assertEqual([one for one in results if len(one) > 80], [], line)
+            results = [line for line in lines if line.startswith(("  ", "warning:"))]
+            self.assertEqual([result for result in results if len(result) > 80], [], line)
 
     def test_the_widest_shipped_tables_stay_in_one_piece(self):
         for line in (
@@ -407,8 +411,8 @@ class Results(unittest.TestCase):
     def test_the_page_of_a_study_begins_with_name_verdict_and_chart(self):
         self.write(PLAIN)
         page = self.drawn_page("scale net.json --nodes 2,6 --repetitions 1 --no-advice")
-        places = [page.index(text) for text in ("scaling: net</h1>", "Fastest of these sizes:", "<figure", "<table")]
-        self.assertEqual(places, sorted(places))
+        positions = [page.index(text) for text in ("scaling: net</h1>", "Fastest of these sizes:", "<figure", "<table")]
+        self.assertEqual(positions, sorted(positions))
         headings = re.findall(r"<(?:h\d|caption).*?</(?:h\d|caption)>", page)
         self.assertEqual([text for text in headings if "median miner" in text], [])
 
@@ -418,7 +422,7 @@ class Results(unittest.TestCase):
         task = {"type": "synthetic", "shards": 6, "shard_work": "60 Gflop"}
         self.write({"seed": 1, "rounds": 1, "task": task, "miners": [{"count": 2, "speed": 1e9}]})
         page = self.drawn_page("scale net.json --nodes 2,6 --repetitions 1 --no-advice")
-        chart = next(one for one in page.split("<figure")[1:] if ">Round time<" in one)
+        chart = next(figure for figure in page.split("<figure")[1:] if ">Round time<" in figure)
         self.assertEqual(re.findall(r">([\d,]+)\ss</text>", chart), ["50", "100", "200"])
 
     @needs("Chromium", shutil.which("chromium"))
@@ -465,10 +469,10 @@ def lead_of(miner, assignments):
     """The share of a round by which the miner finished or delivered after all others."""
 
     def lead(column):
-        own, others = (
+        of_miner, others = (
             [float(row[column]) for row in assignments if (row["miner"] == miner) == is_own] for is_own in (1, 0)
         )
-        return max(own) - max(others)
+        return max(of_miner) - max(others)
 
     duration = max(float(row["ended_s"]) for row in assignments) - min(float(row["sent_s"]) for row in assignments)
     return max(lead("done_s"), lead("ended_s")) / duration

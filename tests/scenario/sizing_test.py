@@ -122,7 +122,7 @@ class Figures(Case):
         self.assertAlmostEqual(near["response_s"], 2.04, places=2)
         self.assertAlmostEqual(far["response_s"], 8.04, places=2)
         run = self.run_network(small | {"/protocol/deadline": 5})
-        self.assertEqual([one["lost_share"] for one in run["regions"]] + [run["lost_share"]], [0, 1, 0.25])
+        self.assertEqual([region["lost_share"] for region in run["regions"]] + [run["lost_share"]], [0, 1, 0.25])
         self.assertNotIn("response_s", run["regions"][1])
 
     def test_a_region_that_misses_the_keys_of_secure_aggregation_loses_its_shards(self):
@@ -131,7 +131,7 @@ class Figures(Case):
         config = {"seed": 1, "rounds": 2, "task": "synthetic", "miners": [{"count": 12}], "network": network}
         self.write("secure.json", config | {"protocol": {"deadline": 5}})
         run = self.run_network({"/privacy": {"secure_aggregation": {"dropout": 0.3}}}, "secure.json")
-        self.assertEqual([one.get("lost_share") for one in run["regions"]] + [run["lost_share"]], [0, 1, 0.25])
+        self.assertEqual([region.get("lost_share") for region in run["regions"]] + [run["lost_share"]], [0, 1, 0.25])
 
     def test_an_asynchronous_run_counts_its_timeouts_as_assigned(self):
         config = {"seed": 1, "rounds": 400, "task": {"type": "synthetic", "shard_work": 0}, "miners": [{"count": 20}]}
@@ -158,7 +158,11 @@ class Goal(Case):
         best = min((cell for cell in means if means[cell][1] <= 9), key=means.get)
         self.assertNotEqual(best, min(means, key=means.get))
         # That cell is too close to the limit for new seeds, so both name a safer one.
-        rejected = [one for one in self.read("sweep/findings.json") if (one["topic"], one["rank"]) == ("check", "detail")]
+        rejected = [
+            finding
+            for finding in self.read("sweep/findings.json")
+            if (finding["topic"], finding["rank"]) == ("check", "detail")
+        ]
         self.assertIn(f"`n = {best[0]}, link = {best[1]}`", rejected[0]["clause"])
         advice = self.read("sweep/advice.json")[0]
         self.assertIn(f"safely within the conditions: `{advice['choice']}`", text)
@@ -206,7 +210,7 @@ class Goal(Case):
         self.assertGreater(fresh, limit)
         axes = [LINK | {"values": ["1 Gbit/s"]}]
         self.study("plan", axes=axes, seed=2, repetitions=1, require=[f"round_s <= {limit}", "lost_share <= 0"])
-        (check,) = (one for one in self.read("plan/findings.json") if one["topic"] == "check")
+        (check,) = (finding for finding in self.read("plan/findings.json") if finding["topic"] == "check")
         self.assertEqual(check["rank"], "answer")
         self.assertTrue(check["clause"].endswith(f"misses round_s <= {limit}."), check)
 
@@ -430,8 +434,10 @@ class Scale(Case):
         link = {"link": {"bandwidth": "1 Gbit/s"}}
         text, _ = self.scale(network={"type": "regions", "regions": regions, "latency": "10 ms"} | link)
         self.assertIn("Bottleneck at 40 nodes: the regions' links, in b ", text)
-        self.assertIn(["/network/regions/1/uplink"], [list(one["set"]) for one in self.read("scale/advice.json")])
-        designs = {one["limit"] for one in self.read("scale/advice.json") if "/exchange/compression" in one["set"]}
+        self.assertIn(["/network/regions/1/uplink"], [list(option["set"]) for option in self.read("scale/advice.json")])
+        designs = {
+            option["limit"] for option in self.read("scale/advice.json") if "/exchange/compression" in option["set"]
+        }
         self.assertEqual(designs, {"the regions' links"})
 
     def test_a_time_limit_of_zero_is_left_alone(self):
@@ -445,8 +451,8 @@ class Scale(Case):
         network = {"type": "star", "hub": {"bandwidth": "400 Mbit/s"}, "link": {"bandwidth": "10 Mbit/s"}}
         task = {"type": "timing", "parameters": 1_000_000, "step_time": "1 ms"}
         self.scale(task=task, network=network, exchange=tree)
-        in_tree = [one for one in self.read("scale/advice.json") if "/exchange/type" not in one["set"]]
-        limits = [one["limit"] for one in in_tree if "/exchange/compression" in one["set"]]
+        in_tree = [option for option in self.read("scale/advice.json") if "/exchange/type" not in option["set"]]
+        limits = [option["limit"] for option in in_tree if "/exchange/compression" in option["set"]]
         self.assertEqual(set(limits), {"large messages"})
 
 

@@ -214,9 +214,9 @@ class Compare(Runs):
     def test_the_total_gain_lies_among_those_of_the_sites(self):
         rows = []
         for site, limit in enumerate([0.6, 1.4, 2.0]):
-            own = patients(400, lambda risk: risk, seed=site)
+            of_site = patients(400, lambda risk: risk, seed=site)
             noise = random.Random(site)
-            for row in own:
+            for row in of_site:
                 columns = {f"n{column}": round(noise.gauss(0, 1), 2) for column in range(12)}
                 rows.append({**row, **columns, "y": int(row["y"] > limit), "test": noise.randrange(4) > 0, "site": site})
         compare = self.by_site(rows, 3, 30, training={"type": "federated_averaging", "learning_rate": 1}).summary["compare"]

@@ -268,7 +268,7 @@ class Show(InFolder):
             shown = []
             for flags in (["--history"], []):
                 self.start(paused() | changes, *flags)
-                shown.append([self.call("show", "out", one) for one in ("--round=2", "--round=4", "--miner=1")])
+                shown.append([self.call("show", "out", flag) for flag in ("--round=2", "--round=4", "--miner=1")])
                 self.assertEqual("simulated again" in self.notes, not flags)
             self.assertEqual(*shown)
 

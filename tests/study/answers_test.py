@@ -136,7 +136,9 @@ class NewSeeds(Case):
     BITS = ("/exchange/compression", [[{"type": "quantize", "bits": 4}], []])
 
     def quoted(self):
-        return next(one for one in self.read("out/findings.json") if one["rank"] == "answer")["figures"][0]["value"]
+        return next(
+            finding for finding in self.read("out/findings.json") if finding["rank"] == "answer"
+        )["figures"][0]["value"]
 
     def test_new_seeds_change_no_figure_of_a_sweep(self):
         for question in ({"metrics": ["round_s"]}, {"least": "round_s"}):
@@ -279,7 +281,7 @@ class Scale(Case):
     def test_a_tree_that_loses_messages_gets_a_wait(self):
         tree = {"exchange": {"type": "tree", "aggregators": 2}, "faults": {"loss": {"rate": 0.01}}}
         self.on_network("scale", tree | {"protocol": {"deadline": "120 s"}}, "--nodes", "100", "--repetitions", "1")
-        waits = [one for one in self.read("out/advice.json") if "/exchange/wait" in one["set"]]
+        waits = [option for option in self.read("out/advice.json") if "/exchange/wait" in option["set"]]
         self.assertLess(waits[0]["lost_share"], 0.1)
 
     def test_the_page_knows_whether_its_results_repeat(self):
@@ -305,7 +307,7 @@ class Scale(Case):
         miners = [{"count": 5}, {"count": 10, "speed": 8e8}, {"count": 5, "speed": 1}]
         network = {"task": TIMING["task"] | {"parameters": 10}, "miners": miners, "protocol": {"deadline": "1.2 s"}}
         self.on_network("scale", network, "--nodes", "20", "--repetitions", "1")
-        self.assertIn({"/protocol/deadline": "1.6s"}, [one["set"] for one in self.read("out/advice.json")])
+        self.assertIn({"/protocol/deadline": "1.6s"}, [option["set"] for option in self.read("out/advice.json")])
 
 
 class Incentives(Case):
@@ -336,7 +338,7 @@ class Incentives(Case):
         self.assertEqual((verdict, self.row("free_rider_with_identities")["member"]), ("exploitable", "largest"))
 
     def row(self, name):
-        return next(one for one in self.read("out/summary.json")["deviations"] if one["name"] == name)
+        return next(deviation for deviation in self.read("out/summary.json")["deviations"] if deviation["name"] == name)
 
     def test_the_member_with_the_slowest_drawn_link_gains_by_leaving(self):
         group = {"count": 30, "work_cost": 2_000_000, "upload": {"type": "uniform", "minimum": 1e5, "maximum": 1e6}}
@@ -360,7 +362,7 @@ class Incentives(Case):
         game = {"deviations": [split], "coalitions": False, "dynamics": False, "pairs": 64}
         group = {"stake": {"type": "explicit", "values": [100, 100, 10, 10, 10]}}
         self.game(group, 1, rounds=1, allocation={"weighting": "equal"}, game=game)
-        repairs = {one["pointer"]: one for one in self.read("out/summary.json")["repairs"]}
+        repairs = {repair["pointer"]: repair for repair in self.read("out/summary.json")["repairs"]}
         self.assertTrue(50 < repairs["/identity/minimum_stake"]["high"] < 51, repairs)
         self.assertEqual(list(self.read("out/advice.json")[0]["set"]), ["/identity/registration_cost"])
 

@@ -93,9 +93,9 @@ class BruteForce(StudyCase):
         chosen = plan["figures"][figure] if plan else self.read("out/advice.json")[0]["mean"]
         self.assertIn(chosen, allowed, text)
         if chosen > allowed[0]:  # Only the judge may pass over the best cell.
-            findings = [one for one in self.read("out/findings.json") if one["rank"] == "detail"]
-            self.assertTrue(any(one["topic"] == "check" for one in findings), text)
-            rejected = [one for one in findings if "result too close" in one["clause"]]
+            findings = [finding for finding in self.read("out/findings.json") if finding["rank"] == "detail"]
+            self.assertTrue(any(finding["topic"] == "check" for finding in findings), text)
+            rejected = [finding for finding in findings if "result too close" in finding["clause"]]
             self.assertAlmostEqual(rejected[0]["figures"][0]["value"], allowed[0], delta=0.03 * allowed[0] if plan else 1e-6)
 
     def test_sweeps_and_plans_choose_the_best_cell(self):
@@ -108,10 +108,10 @@ class BruteForce(StudyCase):
         """Yields each deviation of a member with its gain, less three standard errors."""
         group = network["miners"][0]
         stakes = list(group["stake"]["values"])
-        one = group | {"name": "one", "count": 1, "stake": stakes.pop(member)}
+        single = group | {"name": "one", "count": 1, "stake": stakes.pop(member)}
         rest = group | {"stake": {"type": "explicit", "values": stakes}}
         report = {"attack_baselines": False, "split_pairs": 0}
-        self.write("split.json", network | {"report": report, "miners": [one, rest]})
+        self.write("split.json", network | {"report": report, "miners": [single, rest]})
         behaviors = ["honest", "free_rider", {"type": "lazy", "share": 0.5}]
         behaviors.append({"type": "intermittent", "behavior": "free_rider", "share": 0.3})
 
@@ -145,7 +145,9 @@ class BruteForce(StudyCase):
             for advice, member in itertools.product(self.read("out/advice.json"), (0, -1)):
                 with self.subTest(case, repair=advice["set"], member=member):
                     checked += 1
-                    self.assertEqual([one for one in self.gains(network, advice["set"], member) if one[1] > 0.05], [])
+                    self.assertEqual(
+                        [gain for gain in self.gains(network, advice["set"], member) if gain[1] > 0.05], []
+                    )
         self.assertGreater(checked, 0)
 
 

@@ -73,11 +73,11 @@ class Lines(Case):
             for size, text, file in lines:
                 with self.subTest(text):
                     settings = re.findall(r"(?m)^  (/\S+=.*?)(?:  |$)", text)
-                    self.assertEqual(len({one.partition("=")[0] for one in settings}), len(settings))
+                    self.assertEqual(len({setting.partition("=")[0] for setting in settings}), len(settings))
                     self.assertIn(f"with {len(settings)} change" if settings else ", as written", " ".join(text.split()))
                     counts = [group["count"] for group in network["miners"]]
-                    sizes = [f"/miners/{i}/count={own * int(size) // sum(counts)}" for i, own in enumerate(counts)]
-                    changes = [f"--set={one}" for one in (*sizes, *settings, *of_target)]
+                    sizes = [f"/miners/{i}/count={count * int(size) // sum(counts)}" for i, count in enumerate(counts)]
+                    changes = [f"--set={change}" for change in (*sizes, *settings, *of_target)]
                     self.assertEqual(self.digest("network.json", *changes), self.digest(file))
                     files.add(file)
             for part in self.page_data("out")["result"]["parts"]:
@@ -96,12 +96,12 @@ class Lines(Case):
     def test_the_page_gets_title_sentence_and_command_of_a_line_apart(self):
         self.scale(STAR, "80", "--repetitions=1")
         parts = self.page_data("out")["result"]["parts"]
-        line = next(one for one in parts if one["topic"] == "hardware")
+        line = next(part for part in parts if part["topic"] == "hardware")
         self.assertEqual(line["title"], "With more hardware")
         self.assertRegex(line["text"], "^80 nodes, ")
-        stored = next(one for one in self.read("out/findings.json") if one["topic"] == "hardware")
+        stored = next(finding for finding in self.read("out/findings.json") if finding["topic"] == "hardware")
         self.assertEqual(stored["clause"], f"With more hardware: {line['text']}")
-        calls = {one["text"]: one["python_call"] for one in parts if one["topic"] == "command"}
+        calls = {part["text"]: part["python_call"] for part in parts if part["topic"] == "command"}
         self.assertEqual(calls["stakemine run decision-hardware.json"], 'sm.run(study.designs["hardware"])')
 
     def test_the_end_of_the_range_is_named(self):
@@ -242,14 +242,14 @@ class Files(Case):
 
     def test_resume_keeps_a_config_that_the_user_has_changed(self):
         self.scale(STAR, "80", "--repetitions=1")
-        own = self.text("out/decision.json")
+        written = self.text("out/decision.json")
         self.scale(STAR, "80", "--repetitions=1", start="--resume")
         self.assertNotRegex(self.notes, "changed|your version")
         for number, nodes in ((1, "80"), (2, "10")):
-            self.write("out/decision.json", f"{own}\n{number}")
+            self.write("out/decision.json", f"{written}\n{number}")
             self.scale(STAR, nodes, "--repetitions=1", start="--resume")
             self.assertIn(f"your version is now decision.old-{number}.json", self.notes)
-            self.assertEqual(self.text(f"out/decision.old-{number}.json"), f"{own}\n{number}")
+            self.assertEqual(self.text(f"out/decision.old-{number}.json"), f"{written}\n{number}")
             self.assertEqual(len(list(self.folder.glob("out/decision.old-*"))), number)
             self.assertEqual(self.read("out/decision.json")["miners"][0]["count"], self.decided()["nodes"])
 

@@ -143,7 +143,7 @@ class Decisions(Case):
         quickstart = Path(__file__).resolve().parents[2] / "configs/quickstart.json"
         said = self.call("scale", str(quickstart), "--nodes", "10,100", "--out", "out")
         self.assertRegex(said, r"Decision: .* Accuracy 9\d")
-        self.assertTrue(any("latency" in one["limit"] for one in self.read("out/advice.json")))
+        self.assertTrue(any("latency" in option["limit"] for option in self.read("out/advice.json")))
 
     def test_the_decision_states_a_round_time_that_differs_in_longer_runs(self):
         config = {
@@ -225,7 +225,9 @@ class Decisions(Case):
             "network": {"tcp": {}, "hub": {"bandwidth": "10 Gbit/s"}, "link": {"bandwidth": "1 Gbit/s", "latency": 0.01}},
         }
         self.on(config, "scale", "--nodes", "256")
-        first = next(one for one in self.read("out/advice.json") if "/exchange/download_compression" in one["set"])
+        first = next(
+            option for option in self.read("out/advice.json") if "/exchange/download_compression" in option["set"]
+        )
         self.assertTrue(first["confirmed"])
         self.assertEqual(first["times_as_fast"], first["long_run_gain"])
         self.assertLessEqual(first["low"], first["times_as_fast"])

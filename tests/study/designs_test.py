@@ -20,9 +20,9 @@ class Designs(StudyCase):
 
     def advice_with(self, pointer: str, value: str | None = None) -> dict:
         advice = self.read("out/advice.json")
-        found = [one for one in advice if pointer in one["set"] and value in (None, one["set"][pointer])]
-        self.assertTrue(found, [one["set"] for one in advice])
-        return min(found, key=lambda one: len(one["set"]))
+        found = [option for option in advice if pointer in option["set"] and value in (None, option["set"][pointer])]
+        self.assertTrue(found, [option["set"] for option in advice])
+        return min(found, key=lambda option: len(option["set"]))
 
     def test_the_peak_between_the_sizes_is_simulated(self) -> None:
         # A round takes 1,000 s / n + n · 0.4 s, which is least for 50 nodes: 40 s.

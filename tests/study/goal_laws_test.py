@@ -62,7 +62,11 @@ class GoalCase(StudyCase):
         return {float(row["value"]): row["meets"] == "1" for row in self.rows("out/plan.csv")}
 
     def verdicts_of_sweep(self, pointer, values, *conditions, least="miners"):
-        axis = {"name": "value", "pointer": pointer, "values": [int(one) if one % 1 == 0 else one for one in values]}
+        axis = {
+            "name": "value",
+            "pointer": pointer,
+            "values": [int(value) if value % 1 == 0 else value for value in values],
+        }
         self.write("goal.json", {"base": "net.json", "axes": [axis], "repetitions": 2, "least": least,
                                  "require": conditions, "new_seeds": False})
         self.call("sweep", "goal.json", "--out", "swept", "--force", status=None)
@@ -77,8 +81,8 @@ class Laws(GoalCase):
         for network, pointer, ends in QUESTIONS:
             figures = self.figures_of(network)
             for figure in sorted(figures) if ALL_CASES else ["round_s", *draw.sample(sorted(figures), 5)]:
-                conditions = [f"{one} {draw.choice(['<=', '>='])} {figures[one]:.9g}"
-                              for one in [figure, *draw.sample(sorted(figures), draw.randrange(2))]]
+                conditions = [f"{name} {draw.choice(['<=', '>='])} {figures[name]:.9g}"
+                              for name in [figure, *draw.sample(sorted(figures), draw.randrange(2))]]
                 with self.subTest(pointer=pointer, conditions=conditions):
                     planned = self.verdicts_of_plan(pointer, ends, *conditions)
                     self.assertEqual(planned, self.verdicts_of_sweep(pointer, sorted(planned), *conditions))

@@ -119,13 +119,13 @@ class Advice(Case):
         miners = {"count": 100, "stake": {"type": "uniform", "minimum": 10, "maximum": 100}, "speed": BY_STAKE}
         config = network(100, miners, shard_work="500 Gflop", shard_size="50 kB")
         self.assertIn("load imbalance from rounding", self.scale(config, "100"))
-        first = next(one for one in self.advice() if "/task/shards" in one["set"])
+        first = next(option for option in self.advice() if "/task/shards" in option["set"])
         self.assertAlmostEqual(self.replayed(first)["useful_flop"], 3 * 100 * 500e9, delta=1e3)
 
     def test_work_by_speed_has_its_own_caveat(self):
         said = self.scale(network(20000, {"count": 50, "stake": PARETO, "speed": {**BY_STAKE, "sigma": 0.3}}), "50")
         self.assertIn("load imbalance", said)
-        self.assertIn({"/allocation/weighting": "nominal_speed"}, [one["set"] for one in self.advice()])
+        self.assertIn({"/allocation/weighting": "nominal_speed"}, [option["set"] for option in self.advice()])
         self.assertNotIn("split their stake", said)
 
     def test_advice_multiplies_a_distribution(self):
@@ -137,12 +137,12 @@ class Advice(Case):
             miners = {"count": 40, "stake": PARETO, "speed": BY_STAKE, "bandwidth": link}
             config = network(2000, miners, shard_size="10 MB") | {"network": {"hub": {"bandwidth": "100 Gbit/s"}}}
             self.scale(config, "40")
-            self.assertIn([pointer], [list(one["set"]) for one in self.advice()])
+            self.assertIn([pointer], [list(option["set"]) for option in self.advice()])
 
     def test_a_weak_group_gets_the_speed_that_its_stake_promises(self):
         weak = {"count": 10, "stake": PARETO, "speed": {**BY_STAKE, "value": "300 Mflop/s"}}
         self.scale(network(20000, weak, {"count": 30, "stake": PARETO, "speed": BY_STAKE}), "40")
-        self.assertIn({"/miners/0/speed/value": "1Gflop/s"}, [one["set"] for one in self.advice()])
+        self.assertIn({"/miners/0/speed/value": "1Gflop/s"}, [option["set"] for option in self.advice()])
 
     def test_delegation_makes_stakes_unequal(self):
         config = network(1000, {"name": "pool", "count": 2, "stake": 100}, {"count": 8, "stake": 100})
@@ -211,7 +211,7 @@ class RealStakes(Case):
         self.assertNotIn("round_robin", said)
         self.assertLess(dealt["round_s"], blocks["round_s"] / 2)
         self.scale(config, "96", "--repetitions=1")
-        self.assertIn({"/exchange/assignment": "round_robin"}, [one["set"] for one in self.advice()])
+        self.assertIn({"/exchange/assignment": "round_robin"}, [option["set"] for option in self.advice()])
 
 
 if __name__ == "__main__":

@@ -125,10 +125,10 @@ class Miniatures(Case):
         self.scale(SMALL_MINIATURE, miners=STRAGGLERS)
         advice = self.read("out/advice.json")
         self.assertTrue(advice[0]["confirmed"])
-        for one in advice:
-            changes = [f"--set={pointer}={json.dumps(value)}" for pointer, value in one["set"].items()]
-            self.assertEqual(self.summary("out/" + one["base"])[one["metric"]], one["before"])
-            self.assertEqual(self.summary("out/" + one["base"], *changes)[one["metric"]], one["after"])
+        for option in advice:
+            changes = [f"--set={pointer}={json.dumps(value)}" for pointer, value in option["set"].items()]
+            self.assertEqual(self.summary("out/" + option["base"])[option["metric"]], option["before"])
+            self.assertEqual(self.summary("out/" + option["base"], *changes)[option["metric"]], option["after"])
 
     def test_threads_change_nothing(self):
         for threads in 1, 3:
@@ -160,7 +160,7 @@ class Budget(Case):
         self.scale(SMALL_MINIATURE, "--budget=1e5", "--verbose")
         self.assertIn("a larger `--budget` confirms and lists more", self.said)
         few, runs = self.read("out/advice.json"), self.text("out/trials.journal").splitlines()[1:]
-        self.assertTrue(any(one["confirmed"] for one in few))
+        self.assertTrue(any(option["confirmed"] for option in few))
         self.call("scale", "network.json", "--nodes=32,256", SMALL_MINIATURE, "--budget=1e8", "--out=out", "--resume")
         self.assertGreater(len(self.read("out/advice.json")), len(few))
         self.assertLessEqual(set(runs), set(self.text("out/trials.journal").splitlines()))

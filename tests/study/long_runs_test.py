@@ -11,7 +11,7 @@ CALM = {"seed": 1, "rounds": 3, "task": TASK, "miners": [{"count": 12}]}
 # A third of the miners are away in the long run, so a round of 10 s then takes over 15 s.
 LEAVES = {"type": "exponential", "up": 1200, "down": 600, "effect": "leave"}
 SPOT = CALM | {"faults": {"churn": [LEAVES]}, "protocol": {"deadline": "120 s", "notice_leave": True}}
-FEWEST_MINERS = ("--least=/miners/0/count=6,40", "--require=round_s <= 12 s")
+MIN_MINERS_GOAL = ("--least=/miners/0/count=6,40", "--require=round_s <= 12 s")
 # With equal work, the first round takes 30 s. With measured speeds, all later ones take 12 s.
 LEARNS_SPEEDS = CALM | {
     "rounds": 2,
@@ -49,7 +49,7 @@ class LongRunCase(StudyCase):
 
 class Plans(LongRunCase):
     def test_an_answer_that_fails_later_stays_but_is_not_confirmed(self) -> None:
-        text = self.study("plan", SPOT, *FEWEST_MINERS)
+        text = self.study("plan", SPOT, *MIN_MINERS_GOAL)
         plan = self.read("out/summary.json")
         self.assertEqual((plan["confirmed"], "safer" in plan), (False, False))
         present = 2 / 3 * plan["unconfirmed"]["value"]
@@ -60,19 +60,19 @@ class Plans(LongRunCase):
         self.assertIn("does not hold in longer runs", self.text("out/report.html"))
 
     def test_the_advised_rounds_let_the_outages_of_the_next_answer_settle(self) -> None:
-        rounds = int(re.search(r"--rounds (\d+)", self.study("plan", SPOT, *FEWEST_MINERS))[1])
+        rounds = int(re.search(r"--rounds (\d+)", self.study("plan", SPOT, *MIN_MINERS_GOAL))[1])
         self.assertGreater(rounds * 12, 0.95 * 20 * 400)  # These are twenty time constants of the outages.
 
     def test_short_outages_give_no_alarm(self) -> None:
         pauses = LEAVES | {"up": 2, "down": 0.1, "effect": "pause"}
-        text = self.study("plan", SPOT | {"faults": {"churn": [pauses]}}, *FEWEST_MINERS)
+        text = self.study("plan", SPOT | {"faults": {"churn": [pauses]}}, *MIN_MINERS_GOAL)
         self.assertIn("Confirmed", text)
         self.assertNotIn("warm-up", text)
 
     def test_a_total_and_an_episode_are_not_repeated(self) -> None:
-        self.assertNotIn("warm-up", self.study("plan", SPOT, FEWEST_MINERS[0], "--require=virtual_time_s <= 36 s"))
+        self.assertNotIn("warm-up", self.study("plan", SPOT, MIN_MINERS_GOAL[0], "--require=virtual_time_s <= 36 s"))
         later = {"type": "window", "from": 50, "share": 0.5, "effect": "leave"}
-        self.assertNotIn("warm-up", self.study("plan", SPOT | {"faults": {"churn": [later]}}, *FEWEST_MINERS))
+        self.assertNotIn("warm-up", self.study("plan", SPOT | {"faults": {"churn": [later]}}, *MIN_MINERS_GOAL))
 
     def test_goals_are_repeated_too(self) -> None:
         goal = {"axes": [{"pointer": "/miners/0/count", "values": [8, 12]}], "least": "miners"}
@@ -131,7 +131,7 @@ class Sweeps(LongRunCase):
         kinds = [("churn", {"effect": effect}) for effect in ("crash", "pause", "leave")]
         for key, more in [*kinds, ("hub_outage", {}), ("partitions", {"groups": ["m"]})]:
             for processes in ([often], [often, never]):
-                faults = {"loss": {"rate": 0.1}, key: [one | more for one in processes]}
+                faults = {"loss": {"rate": 0.1}, key: [process | more for process in processes]}
                 text = self.study_file("sweep", network | {"faults": faults}, axes=axes, metrics=["outcomes/counted"])
                 self.assertEqual("not confirmed" in text, never in processes, (faults, text))
 
@@ -157,7 +157,7 @@ class Scaling(LongRunCase):
             "protocol": {"deadline": "250 s"},
         }
         self.study("scale", network, "--nodes=100")
-        options = [list(one["set"]) for one in self.read("out/advice.json")]
+        options = [list(option["set"]) for option in self.read("out/advice.json")]
         self.assertGreater(options.index(["/protocol/quorum"]), 0)
         # Five short rounds lose 2 % of the work, but in the long run a miner is down for 5 of 65 minutes.
         quorum = self.read("out/advice.json")[options.index(["/protocol/quorum"])]
@@ -174,7 +174,9 @@ class Scaling(LongRunCase):
             "protocol": {"deadline": "6 s"},
         }
         self.assertIn("s in longer runs), with", self.study("scale", network, "--nodes=20"))
-        servers = next(one for one in self.read("out/advice.json") if list(one["set"]) == ["/network/hub/servers"])
+        servers = next(
+            option for option in self.read("out/advice.json") if list(option["set"]) == ["/network/hub/servers"]
+        )
         self.assertFalse(servers["confirmed"])
         self.assertEqual(servers["mean_lost_share_before"], 1)
         # Later, a third of the miners are down, and nearly every round waits for the deadline.
@@ -195,7 +197,9 @@ class Scaling(LongRunCase):
             "protocol": {"mode": "asynchronous"},
         }
         self.study("scale", server, "--nodes=32")
-        rounding = next(one for one in self.read("out/advice.json") if list(one["set"]) == ["/exchange/compression"])
+        rounding = next(
+            option for option in self.read("out/advice.json") if list(option["set"]) == ["/exchange/compression"]
+        )
         self.assertFalse(rounding["confirmed"])
         self.assertGreater(rounding["times_as_fast"], 1.3)
         self.assertAlmostEqual(rounding["long_run_gain"], 1, delta=0.1)  # Each download still takes 16 ms.

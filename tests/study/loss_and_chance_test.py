@@ -59,7 +59,7 @@ class LostWork(Case):
     def test_a_sweep_does_not_recommend_dropping_it(self):
         axis = {"/protocol/deadline": ["60 s", "700 s"]}
         self.assertIn("less useful work", self.sweep(LONG_TASK, axis, metrics=["round_s"]))
-        self.assertEqual([one for one in self.read("out/advice.json") if "60" in str(one["set"])], [])
+        self.assertEqual([option for option in self.read("out/advice.json") if "60" in str(option["set"])], [])
 
     def test_a_plan_drops_it_only_if_a_condition_allows_the_lost_work(self):
         axis = {"/protocol/deadline": ["60 s", "900 s"]}
@@ -115,8 +115,10 @@ class SizeOfJob(Case):
             with self.subTest(pointer, values=values):
                 self.sweep(self.NETWORK, {"/allocation/weighting": ["stake", "equal"], pointer: values}, metrics=["round_s"])
                 advice = self.read("out/advice.json")
-                self.assertEqual({tuple(one["set"].items()) for one in advice}, {(("/allocation/weighting", "equal"),)})
-                self.assertTrue(all(one["after"] < one["before"] for one in advice), advice)
+                self.assertEqual(
+                    {tuple(option["set"].items()) for option in advice}, {(("/allocation/weighting", "equal"),)}
+                )
+                self.assertTrue(all(option["after"] < option["before"] for option in advice), advice)
 
 
 if __name__ == "__main__":

@@ -50,11 +50,11 @@ class Advice(Case):
         lossy = JOB | {"rounds": 6, "faults": {"loss": {"rate": 0.01}}, "protocol": {"deadline": 60}}
         deadlines = set()
         for alpha in (1.5, 4):
-            for one in self.advice(lossy | {"miners": [{"stake": PARETO | {"alpha": alpha}}]}, "32"):
-                lost = self.replay(f"out/{one['base']}", one["set"], "lost_share", seeds=30)
-                self.assertLess(max(lost), one["mean_lost_share_after"] + 0.1, one)
-                if "/protocol/deadline" in one["set"]:
-                    deadlines.add((one["new_seeds"], one["confirmed"]))
+            for option in self.advice(lossy | {"miners": [{"stake": PARETO | {"alpha": alpha}}]}, "32"):
+                lost = self.replay(f"out/{option['base']}", option["set"], "lost_share", seeds=30)
+                self.assertLess(max(lost), option["mean_lost_share_after"] + 0.1, option)
+                if "/protocol/deadline" in option["set"]:
+                    deadlines.add((option["new_seeds"], option["confirmed"]))
         self.assertEqual(deadlines, {(20, True)})
 
     def test_a_gain_of_the_first_seed_alone_is_no_advice(self):
@@ -68,15 +68,17 @@ class Advice(Case):
             "network": {"hub": {"bandwidth": 1e9}, "link": {"latency": 0.005}},
             "protocol": {"verification": {"type": "audit", "probability": 0.1}},
         }
-        self.assertEqual([one for one in self.advice(network, "64") if one["low"] < 1.1], [])
+        self.assertEqual([option for option in self.advice(network, "64") if option["low"] < 1.1], [])
 
     def test_the_figures_are_those_of_the_new_seeds_at_every_size(self):
-        firsts = {one["nodes"]: one for one in reversed(self.advice(JOB | {"miners": [{"stake": PARETO}]}, "8,16"))}
-        for one in (firsts[8], firsts[16]):
+        firsts = {
+            option["nodes"]: option for option in reversed(self.advice(JOB | {"miners": [{"stake": PARETO}]}, "8,16"))
+        }
+        for option in (firsts[8], firsts[16]):
             before, after = (
-                self.replay(f"out/{one['base']}", x, "round_s", 3, one["new_seeds"]) for x in ({}, one["set"])
+                self.replay(f"out/{option['base']}", x, "round_s", 3, option["new_seeds"]) for x in ({}, option["set"])
             )
-            self.assertAlmostEqual(one["times_as_fast"], geometric_mean(before) / geometric_mean(after))
+            self.assertAlmostEqual(option["times_as_fast"], geometric_mean(before) / geometric_mean(after))
 
     def test_a_missed_target_gets_advice(self):
         data = {"type": "make_blobs", "n_samples": 200, "n_features": 8, "centers": 8, "standardize": True}
@@ -86,14 +88,14 @@ class Advice(Case):
         network = JOB | {"rounds": 5, "task": task, "miners": miners, "protocol": {"deadline": "200 ms"}}
         advice = self.advice(network, "8", "--target=0.9")
         self.assertEqual((advice[0]["aim"], advice[0]["reached"]), ("target", advice[0]["new_seeds"]))
-        self.assertIn({"/protocol/deadline": "250ms"}, [one["set"] for one in advice])
+        self.assertIn({"/protocol/deadline": "250ms"}, [option["set"] for option in advice])
         self.assertIn("time limits", [row["without"] for row in self.rows("out/limits.csv")])
 
     def test_a_half_lost_job_gets_retries(self):
         churn = [{"type": "weibull", "up": "5 h", "down": "5 min", "up_shape": 10, "effect": "leave"}]
         task = TASK | {"shards": 200, "shard_time": "4 h"}
         advice = self.advice(JOB | {"task": task, "faults": {"churn": churn}, "protocol": {"dispatch": {}}}, "50")
-        [retries] = [one for one in advice if one["set"] == {"/protocol/reassign": 8}]
+        [retries] = [option for option in advice if option["set"] == {"/protocol/reassign": 8}]
         self.assertLess(retries["mean_lost_share_after"], retries["mean_lost_share_before"] / 2)
         self.assertIn("/protocol/reassign", advice[0]["set"])
 
@@ -101,7 +103,7 @@ class Advice(Case):
         miners = [{"count": 8, "speed": 1e13, "stake": 1000}, {"count": 40, "speed": 5e11, "stake": 200}]
         task = {"type": "synthetic", "shards": 1000, "shard_work": 2e12, "shard_size": 0}
         advice = self.advice(JOB | {"task": task, "miners": miners}, "48", "--repetitions=1")
-        [by_speed] = [one for one in advice if one["set"] == {"/allocation/weighting": "nominal_speed"}]
+        [by_speed] = [option for option in advice if option["set"] == {"/allocation/weighting": "nominal_speed"}]
         self.assertAlmostEqual(by_speed["round_s_after"], 20, delta=0.5)
         self.assertAlmostEqual(by_speed["pay_moved_after"], 0.3)
         self.assertEqual((by_speed["new_seeds"], by_speed["confirmed"]), (0, False))
@@ -109,7 +111,7 @@ class Advice(Case):
     def test_more_servers_show_their_cost(self):
         network = JOB | {"task": TASK | {"result_size": 1e7}, "network": {"hub": {"bandwidth": 1e8}}}
         advice = self.advice(network | {"prices": {"server_hour": 3600}}, "16", "--repetitions=1")
-        [servers] = [one for one in advice if list(one["set"]) == ["/network/hub/servers"]]
+        [servers] = [option for option in advice if list(option["set"]) == ["/network/hub/servers"]]
         cost = {"before": servers["cost_before"], "after": servers["cost_after"]}
         self.assertEqual(servers["harms"], {"cost/total": cost})
 

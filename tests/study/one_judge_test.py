@@ -17,7 +17,10 @@ class SameQuestions(StudyCase):
     def least(self, network: dict, pointer: str, values: list[float], *conditions: str) -> dict[str, tuple[float, str]]:
         """Returns the value to use and the printed result, for both kinds of plan and for a sweep with a goal."""
         self.write("network.json", network)
-        question = [f"--least={pointer}={values[0]},{values[-1]}", *(f"--require={one}" for one in conditions)]
+        question = [
+            f"--least={pointer}={values[0]},{values[-1]}",
+            *(f"--require={condition}" for condition in conditions),
+        ]
         text = self.call("plan", "network.json", *question, "--out=field", "--force")
         plan = self.read("field/summary.json")
         answers = {"field": (plan.get("safer", plan.get("unconfirmed", plan["meets"]))["value"], text)}
@@ -32,7 +35,7 @@ class SameQuestions(StudyCase):
 
     def advice(self, nodes: int, pointer: str, *words: str) -> dict:
         self.call("scale", "network.json", f"--nodes={nodes}", *words, "--out=scale", "--force")
-        return next(one for one in self.read("scale/advice.json") if list(one["set"]) == [pointer])
+        return next(option for option in self.read("scale/advice.json") if list(option["set"]) == [pointer])
 
     def test_noise_does_not_hide_a_rare_fault(self) -> None:
         # Four miners need 2.15 s, and 0.8 % of their rounds 60 s: 2.6 s in the mean. Eight need 2.1 s in the mean.
@@ -44,7 +47,7 @@ class SameQuestions(StudyCase):
     def test_the_chart_of_a_plan_has_the_mean_loss_as_its_table_does(self) -> None:
         self.write("network.json", LOSSY | {"faults": {"loss": {"rate": 0.1}}})
         self.call("plan", "network.json", "--least=/protocol/reassign=0,5", "--require=lost_share <= 5 %", "--out=plan")
-        first = min(self.page_data("plan")["attempts"], key=lambda one: one["value"])
+        first = min(self.page_data("plan")["attempts"], key=lambda attempt: attempt["value"])
         self.assertGreater(max(first["figures"]), first["mean"] + 0.01)
         self.assertEqual(first["loss"], f"{100 * first['mean']:.1f} % of the shards lost")
 
@@ -94,7 +97,7 @@ class SameQuestions(StudyCase):
         for seeds in (1, 5):
             self.call("scale", "network.json", "--nodes=20", f"--repetitions={seeds}", "--out=scale", "--force")
             fitted = {DEADLINE: "18s", "/protocol/reassign": 8}  # 1.5 times a round without faults
-            self.assertIn(fitted, [one["set"] for one in self.read("scale/advice.json")])
+            self.assertIn(fitted, [option["set"] for option in self.read("scale/advice.json")])
 
     def test_stragglers_in_every_run_are_no_rare_fault(self) -> None:
         slowdown = {"type": "share_of_rounds", "share": 0.4, "factor": 6}

@@ -56,7 +56,7 @@ class Race(StudyCase):
 
     def test_of_two_sizes_of_chunks_only_the_better_is_listed(self):
         self.scale(STRAGGLERS, "10")
-        chunks = [one["set"].get("/protocol/dispatch/chunk") for one in self.read("out/advice.json")]
+        chunks = [option["set"].get("/protocol/dispatch/chunk") for option in self.read("out/advice.json")]
         self.assertEqual([chunk for chunk in chunks if chunk], [2])
 
     def test_the_time_as_written_has_the_seeds_of_the_promise(self):

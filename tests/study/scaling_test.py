@@ -228,7 +228,9 @@ class Advice(Case):
         fitted = {}
         for nodes in (10, 100):
             self.scale(JOB | lossy, str(nodes), out=f"out{nodes}")
-            fitted[nodes] = next(one for one in self.read(f"out{nodes}/advice.json") if "/protocol/deadline" in one["set"])
+            fitted[nodes] = next(
+                option for option in self.read(f"out{nodes}/advice.json") if "/protocol/deadline" in option["set"]
+            )
         deadlines_s = [float(fitted[nodes]["set"]["/protocol/deadline"].removesuffix("s")) for nodes in (10, 100)]
         self.assertGreater(deadlines_s[0], 5 * deadlines_s[1])
         self.assertEqual(fitted[10]["lost_share"], 0)
@@ -243,7 +245,7 @@ class Advice(Case):
         task = JOB["task"] | {"shards": 400}
         network = JOB | {"rounds": 1, "task": task, "miners": [{}], "protocol": protocol}
         self.scale(network | {"faults": {"loss": {"rate": 0.05}}}, "10")
-        self.assertIn({"/protocol/dispatch/probe": True}, [one["set"] for one in self.read("out/advice.json")])
+        self.assertIn({"/protocol/dispatch/probe": True}, [option["set"] for option in self.read("out/advice.json")])
 
 
 class Causes(Case):
@@ -314,13 +316,13 @@ class Causes(Case):
 class Designs(Case):
     def advised(self, network, nodes):
         self.scale(network, nodes, "--force")
-        return [one["set"] for one in self.read("out/advice.json")]
+        return [option["set"] for option in self.read("out/advice.json")]
 
     def test_aggregators_get_the_links_that_the_network_has(self):
         for rate, step_s in (("1Gbit/s", 1), ("400Gbit/s", 0.001)):
             links = {"hub": {"bandwidth": rate}, "link": {"bandwidth": rate, "latency": "10 us"}}
             sets = self.advised(MODEL | {"task": MODEL["task"] | {"step_time": step_s}, "network": links}, "200")
-            self.assertEqual({one["/exchange/bandwidth"] for one in sets if "tree" in one.values()}, {rate})
+            self.assertEqual({changes["/exchange/bandwidth"] for changes in sets if "tree" in changes.values()}, {rate})
 
     def test_a_flat_tree_gets_another_level(self):
         tree = {"type": "tree", "aggregators": 2, "bandwidth": "1 Gbit/s"}
@@ -337,7 +339,9 @@ class Designs(Case):
     def test_a_long_ring_gets_a_tree(self):
         links = {"link": {"latency": "50 ms", "bandwidth": "1 Gbit/s"}}
         sets = self.advised(MODEL | {"exchange": "all_reduce", "network": links}, "300")
-        self.assertEqual({one["/exchange/bandwidth"] for one in sets if "tree" in one.values()}, {"1Gbit/s"})
+        self.assertEqual(
+            {changes["/exchange/bandwidth"] for changes in sets if "tree" in changes.values()}, {"1Gbit/s"}
+        )
 
     def test_chunks_are_fetched_ahead_over_slow_links(self):
         task = JOB["task"] | {"shard_size": "12.5 MB"}
@@ -399,7 +403,7 @@ class Folders(Case):
         self.assertEqual([row["setting"] for row in self.table("settings", "both")], ["/protocol/message_time"])
         rounds = next(chart for chart in data["charts"] if chart["measure"] == "round_time_s")
         self.assertEqual(
-            [[point["x"] for point in one["points"]] for one in rounds["series"]], [[10, 100, 200], [10, 100]]
+            [[point["x"] for point in series["points"]] for series in rounds["series"]], [[10, 100, 200], [10, 100]]
         )
         self.assertIn("round_time_s 100 nodes 203 ms 102 ms -49.8 %", self.call("diff", "busy", "idle", status=1))
         self.plain(BUSY)

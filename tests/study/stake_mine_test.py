@@ -105,9 +105,9 @@ class ByStake(Case):
             self.summary(config, f"/miners/0/{key}/minimum=1e6")
 
     def test_other_fields_refuse_it(self) -> None:
-        for place in ("/miners/0/stake", "/miners/0/latency", "/network/link/bandwidth", "/task/shard_work"):
-            said = self.command("run", three_miners(), "--set", f"{place}={json.dumps(LINK)}", status=2)
-            self.assertIn(f'{place}: "by_stake" is legal only', said)
+        for pointer in ("/miners/0/stake", "/miners/0/latency", "/network/link/bandwidth", "/task/shard_work"):
+            said = self.command("run", three_miners(), "--set", f"{pointer}={json.dumps(LINK)}", status=2)
+            self.assertIn(f'{pointer}: "by_stake" is legal only', said)
 
     def test_the_stored_config_repeats_the_run(self) -> None:
         first = self.summary(three_miners(stake=1e6, speed=SPEED | {"value": "1 kflop/s", "sigma": 1}))
@@ -149,10 +149,10 @@ class Efficiency(Case):
 
 class TrainingJob(Case):
     def test_cores_change_nothing(self) -> None:
-        one, eight = self.summary(ring()), self.summary(ring(), "/miners/0/cores=8")
+        single, eight = self.summary(ring()), self.summary(ring(), "/miners/0/cores=8")
         self.assertAlmostEqual(eight["efficiency"], 2 / 2.15, 3)
         for figure in ("digest", "round_s", "speed_up", "parallel_efficiency", "compute_utilisation"):
-            self.assertEqual(eight[figure], one[figure])
+            self.assertEqual(eight[figure], single[figure])
 
     def test_the_step_time_is_a_figure_if_speed_changes_it(self) -> None:
         self.assertNotIn("step_time_s", self.summary(ring()))

@@ -149,7 +149,9 @@ class Settings(Case):
         decided = self.scale(32, rounds=5, task=timing("1M", 20), miners=[{"slowdown": STRAGGLERS}])
         self.assertEqual(decided["lost_share"], 0)
         self.assertIn("With a trade-off", self.said)
-        self.assertTrue(any(list(one["set"]) == ["/protocol/deadline"] for one in self.read("out/advice.json")), self.said)
+        self.assertTrue(
+            any(list(option["set"]) == ["/protocol/deadline"] for option in self.read("out/advice.json")), self.said
+        )
 
 
 class Guards(Case):
@@ -261,10 +263,10 @@ class SeedsAndSizes(Case):
         network = {"hub": {"bandwidth": "1 Gbit/s"}, "link": {"bandwidth": "1 Gbit/s", "latency": "2 ms"}}
         miners = [{"slowdown": {"type": "lognormal", "sigma": 0.25}}]
         self.scale(40, "--repetitions=2", rounds=60, task=timing("3M", 1), miners=miners, network=network, protocol={"mode": "asynchronous"})
-        servers = [one for one in self.read("out/advice.json") if "/network/hub/servers" in one["set"]]
+        servers = [option for option in self.read("out/advice.json") if "/network/hub/servers" in option["set"]]
         self.assertTrue(servers)
         # In 5,000 rounds, ten servers gain a factor of 3.3.
-        self.assertEqual([one for one in servers if one["confirmed"] and one["times_as_fast"] > 4], [])
+        self.assertEqual([option for option in servers if option["confirmed"] and option["times_as_fast"] > 4], [])
 
 
 class Bottlenecks(Case):

@@ -42,9 +42,9 @@ class StudyCase(unittest.TestCase):
     def table(self, topic, out="out", rank="line"):
         """The rows of the printed table with this topic, each as its cells by their heads."""
         parts = self.page_data(out)["result"]["parts"]
-        part = next(one for one in parts if (one["topic"], one["rank"]) == (topic, rank) and "rows" in one)
+        part = next(part for part in parts if (part["topic"], part["rank"]) == (topic, rank) and "rows" in part)
         return [dict(zip(part["heads"], row, strict=True)) for row in part["rows"]]
 
     def decided(self, topic="decision", out="out"):
         """Returns the values of the decision of `scale`, or of its line with more hardware."""
-        return next(one["values"] for one in self.read(f"{out}/findings.json") if one["topic"] == topic)
+        return next(finding["values"] for finding in self.read(f"{out}/findings.json") if finding["topic"] == topic)

@@ -54,7 +54,9 @@ class PlantedDecisions(YardstickCase):
         super().setUp()
         self.case = draw_further(1, 5)
         config = self.simulator.load(self.case.write(self.folder))
-        self.own, self.best = (one.config for one in brute_force(self.simulator, config, self.case.sizes, None))
+        self.best_settings, self.best = (
+            winner.config for winner in brute_force(self.simulator, config, self.case.sizes, None)
+        )
         (self.folder / "study").mkdir()
         self.write("study/copy.csv", self.case.files["fleet.csv"])
 
@@ -70,23 +72,23 @@ class PlantedDecisions(YardstickCase):
         return score_study(self.simulator, self.case, self.folder).failed
 
     def test_the_winners_of_the_brute_force_pass(self):
-        self.assertEqual(self.failed_checks(self.own, self.best), [])
+        self.assertEqual(self.failed_checks(self.best_settings, self.best), [])
 
     def test_a_faster_miner_in_the_copy_of_the_table_fails(self):
         self.write("study/copy.csv", self.case.files["fleet.csv"].replace("0.5 Gflop/s", "1 Gflop/s", 1))
-        self.assertIn("machines", self.failed_checks(self.own, self.best))
+        self.assertIn("machines", self.failed_checks(self.best_settings, self.best))
 
     def test_a_promise_of_half_the_time_fails(self):
-        self.assertEqual(self.failed_checks(self.own, self.best, promised_share=0.5), ["promise"])
+        self.assertEqual(self.failed_checks(self.best_settings, self.best, promised_share=0.5), ["promise"])
 
     def test_a_slow_size_fails(self):
-        self.assertEqual(self.failed_checks(resized(self.own, 9), self.best), ["regret"])
+        self.assertEqual(self.failed_checks(resized(self.best_settings, 9), self.best), ["regret"])
 
     def test_a_quorum_that_drops_work_fails(self):
-        self.assertIn("loss", self.failed_checks(changed(self.own, {"/protocol/quorum": 0.8}), self.best))
+        self.assertIn("loss", self.failed_checks(changed(self.best_settings, {"/protocol/quorum": 0.8}), self.best))
 
     def test_a_missing_line_on_hardware_fails(self):
-        self.assertEqual(self.failed_checks(self.own), ["hardware"])
+        self.assertEqual(self.failed_checks(self.best_settings), ["hardware"])
 
 
 class KindsOfChanges(YardstickCase):

@@ -39,7 +39,7 @@ class Defaults(InFolder):
 
     def test_diff_has_only_the_changed_key(self):
         said = self.compared("diff", NETWORK, "/allocation/weighting=equal", status=1)
-        (line,) = [one for one in said.splitlines() if "/allocation" in one]
+        (line,) = [line for line in said.splitlines() if "/allocation" in line]
         self.assertRegex(line, "/allocation/weighting/type.*stake.*equal")
         self.assertNotIn("allocation", json.loads(Path("a/config.json").read_text()))
 
@@ -53,7 +53,7 @@ class Defaults(InFolder):
 class Caps(InFolder):
     def run_cap(self, rule, stakes, **more):
         allocation = {"type": "largest_remainder", "weighting": {"type": rule, "maximum_share": "20 %"}}
-        self.run_config(NETWORK | {"miners": [{"stake": one} for one in stakes], "allocation": allocation} | more)
+        self.run_config(NETWORK | {"miners": [{"stake": stake} for stake in stakes], "allocation": allocation} | more)
         return column_of("run/miners.csv", "shards", int), " ".join(self.summary().get("warnings", []))
 
     def test_capped_keeps_its_formula_and_warns(self):
@@ -91,7 +91,9 @@ class CapsOfDoneWork(InFolder):
         self.run_config({"rounds": 5, "task": task, "miners": miners, "allocation": allocation} | more)
         has_column = "shards_done" in Path("run/miners.csv").read_text()
         done = column_of("run/miners.csv", "shards_done" if has_column else "shards", float)
-        return max(done) / sum(done), " ".join(one for one in self.summary().get("warnings", []) if "maximum_share" in one)
+        return max(done) / sum(done), " ".join(
+            text for text in self.summary().get("warnings", []) if "maximum_share" in text
+        )
 
     def leaving(self, staying):
         miners = [{"name": "rich", "stake": 2}, {"count": staying - 1}, {"name": "gone", "count": 10 - staying}]

@@ -104,7 +104,7 @@ def forms(draw, columns):
     """Yields the name of each form, its columns and its separator."""
     rows = len(columns[0].values)
     further = draw.choice([Column("comment", ["as planned"] * rows), Column("rack", numbers(draw, rows, 1, 40))])
-    place = draw.randint(0, len(columns))
+    position = draw.randint(0, len(columns))
     other_units = [
         replace(column, unit=draw.choice(list(column.units)[1:]), spelling=draw.choice(["{}_{}", "{} ({})", "{} [{}]"]))
         if column.units
@@ -112,7 +112,7 @@ def forms(draw, columns):
         for column in columns
     ]
     yield "order", draw.sample(columns, len(columns)), ","
-    yield "further column", [*columns[:place], further, *columns[place:]], ","
+    yield "further column", [*columns[:position], further, *columns[position:]], ","
     yield "unit", other_units, ","
     yield "separator", columns, draw.choice(";\t|")
     yield "all", draw.sample([*other_units, further], len(columns) + 1), draw.choice(";\t|")
@@ -120,7 +120,9 @@ def forms(draw, columns):
 
 class Forms(InFolder):
     def result(self, columns, separator=","):
-        config, said = self.inspect(write_csv("a.csv", zip(*(one.cells() for one in columns), strict=True), separator))
+        config, said = self.inspect(
+            write_csv("a.csv", zip(*(column.cells() for column in columns), strict=True), separator)
+        )
         if "shard_time" in config["task"]:
             return [line for line in said.splitlines() if line.startswith("They take")]
         self.run_config(config)

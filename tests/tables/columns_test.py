@@ -82,7 +82,9 @@ class Guesses(Files):
         self.assertIn("is only for", self.command("inspect", "file.txt", "--as=links", "--column=lag", status=2).stderr)
 
     def test_no_ping_takes_minutes(self):
-        rows = "a,b,0.4\na,c,0.4\nb,c,0.4\na,d,0.4\na,far,180\nb,far,180\nc,far,180\n" + "".join(f"None,{one},0.5\n" for one in "abcdefg")
+        rows = "a,b,0.4\na,c,0.4\nb,c,0.4\na,d,0.4\na,far,180\nb,far,180\nc,far,180\n" + "".join(
+            f"None,{name},0.5\n" for name in "abcdefg"
+        )
         config, said = self.run_file(f"source,dest,time\n{rows}", "--as=pings")
         self.assertAlmostEqual(self.summary()["round_s"], 1.342, 3)
         self.assertEqual(config["network"]["hub"]["region"], "a")

@@ -42,9 +42,9 @@ class Links(Comments):
         ):
             self.run_lines([*header, *rows])
             clean = self.summary()["digest"], Path("run/miners.csv").read_text()
-            for place in (0, 2, len(rows)):
-                with self.subTest(comment, header=header, place=place):
-                    said = self.run_lines([*header, *rows[:place], comment, *rows[place:]])
+            for position in (0, 2, len(rows)):
+                with self.subTest(comment, header=header, place=position):
+                    said = self.run_lines([*header, *rows[:position], comment, *rows[position:]])
                     self.assertEqual((self.summary()["digest"], Path("run/miners.csv").read_text()), clean)
                     self.assertIn("skipped", said)
                     self.assertNotIn("may be a comment", said)

@@ -18,7 +18,7 @@ class Answers(InFolder):
         Path("c.json").write_text(json.dumps(config))
         self.said = self.command(*(words or ["run"]), "c.json", "--out=out", "--force").stdout
         findings = json.loads(Path("out/findings.json").read_text())
-        return " ".join(one["clause"] for one in findings if one["topic"] == "defaults")
+        return " ".join(finding["clause"] for finding in findings if finding["topic"] == "defaults")
 
     def test_a_link_without_a_bandwidth_is_not_blamed_as_a_fact(self):
         config = {**TIMING, "miners": [{"count": 40}], "network": {"type": "graph", "topology": {"path": "net"}}}

@@ -22,7 +22,7 @@ class Doubts(InFolder):
         draw = random.Random(1)
         kinds = [draw.choice("abcd") for _ in range(200)]
         for label, warnings in ((str, 2), (lambda kind: int(kind == "d"), 2), (lambda _: draw.choice("abcd"), 0)):
-            rows = [[draw.random(), *(int(kind == one) for one in "abc"), label(kind)] for kind in kinds]
+            rows = [[draw.random(), *(int(kind == letter) for letter in "abc"), label(kind)] for kind in kinds]
             said = self.learn(write_csv("a.csv", [["x", "a", "b", "c", "outcome"], *rows]))[1]
             self.assertEqual(said.count('"a", "b", "c" together tell "outcome"'), warnings, said)
 
@@ -49,7 +49,7 @@ class Doubts(InFolder):
             Path("net").write_text(text)
             self.run_config(self.inspect("net")[0])
             latencies = column_of("run/miners.csv", "path_latency_s", float)
-            self.assertEqual([round(1000 * one) for one in latencies], [1, 3, 6, 10], text)
+            self.assertEqual([round(1000 * latency) for latency in latencies], [1, 3, 6, 10], text)
         Path("net").write_text("a b {}\nb c {'latency'}\n")
         self.assertIn("net:2: the dictionary", self.command("inspect", "net", status=2).stderr)
         rows = [[i % 7, i % 5, i % 2] for i in range(3, 60)]

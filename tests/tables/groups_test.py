@@ -16,8 +16,8 @@ def visits(seed, patients, each):
     draw = random.Random(seed)
     rows = []
     for patient in range(patients):
-        own, label = [draw.gauss(50, 10) for _ in COLUMNS[2:]], draw.choice(["ill", "well"])
-        rows += [[f"P{patient}", *(round(draw.gauss(x, 2), 1) for x in own), label] for _ in range(each)]
+        centre, label = [draw.gauss(50, 10) for _ in COLUMNS[2:]], draw.choice(["ill", "well"])
+        rows += [[f"P{patient}", *(round(draw.gauss(x, 2), 1) for x in centre), label] for _ in range(each)]
     return rows
 
 
@@ -60,7 +60,7 @@ class Groups(InFolder):
         marked = [[*row, int(i >= 50)] for i, row in enumerate(rows + rows[:5])]
         _, said = self.learn(write_csv("a.csv", [[*COLUMNS[1:], "is_test"], *marked]))
         self.assertRegex(said, "5 of 15 test rows equal a training row.*row 61 equals row 1,")
-        self.assertIn("copies", [one["topic"] for one in json.loads(Path("run/findings.json").read_text())])
+        self.assertIn("copies", [finding["topic"] for finding in json.loads(Path("run/findings.json").read_text())])
         coarse = [[int(row[0] > 50), int(row[1] > 50), row[-1]] for row in rows]
         self.assertNotIn("equal a training row", self.learn(write_csv("a.csv", [["a", "b", "outcome"], *coarse]))[1])
 

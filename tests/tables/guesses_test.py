@@ -167,7 +167,12 @@ class Guesses(InFolder):
     def test_a_guessed_cap_leads_to_the_weighting(self):
         for key in ("max_share", "max_stake_share", "stake_cap", "maxWorkShare"):
             cap = {key: 0.2}
-            for guess in (cap, group(**cap), group(stake=GROUP["stake"] | cap), *({one: cap} for one in ("stake", "protocol", "allocation"))):
+            for guess in (
+                cap,
+                group(**cap),
+                group(stake=GROUP["stake"] | cap),
+                *({key: cap} for key in ("stake", "protocol", "allocation")),
+            ):
                 with self.subTest(guess):
                     self.assertRegex(self.errors(guess), 'is set in "/allocation/weighting".*"type": "capped_share"')
 

@@ -100,7 +100,9 @@ class Times(Case):
             for options in ((), ("--as=pings",)):
                 with self.subTest(time=time, options=options):
                     config, _ = self.run_file(f"{name},client,server,rtt_ms\n{rows}", *options)
-                    self.assertEqual([one["name"] for one in config["network"]["regions"]], ["paris", "tokyo", "ohio"])
+                    self.assertEqual(
+                        [region["name"] for region in config["network"]["regions"]], ["paris", "tokyo", "ohio"]
+                    )
                     self.assert_longest_round_trip(0.22)
 
     def test_times_without_two_places_are_refused(self):

@@ -52,7 +52,7 @@ class Kinds(Case):
 
     def test_shared_places_beside_round_trips_are_pings(self):
         config, _ = self.run_file("run,city,peer,rtt_ms\n7,paris,tokyo,220\n7,paris,ohio,90\n7,ohio,tokyo,140\n")
-        self.assertEqual([one["name"] for one in config["network"]["regions"]], ["paris", "tokyo", "ohio"])
+        self.assertEqual([region["name"] for region in config["network"]["regions"]], ["paris", "tokyo", "ohio"])
 
     def test_a_refusal_names_the_other_kinds_with_commands_that_work(self):
         for kind, header, row in (
@@ -220,7 +220,7 @@ class HostsThatNeverAnswered(Case):
     def test_they_are_no_regions(self):
         rows = "Oslo,Lima,200,0\nOslo,Pune,0,100\nOslo,Rome,40,0\n"
         config, said = self.run_file("from,to,rtt_ms,loss\n" + rows)
-        self.assertEqual([one["name"] for one in config["network"]["regions"]], ["Oslo", "Lima", "Rome"])
+        self.assertEqual([region["name"] for region in config["network"]["regions"]], ["Oslo", "Lima", "Rome"])
         self.assertRegex(said, 'omits 1 region without a value to "Oslo": "Pune"')
         latency = {"path": "a.csv", "columns": ["from", "to", "rtt_ms"]}
         self.assertIn("never answered", self.run_config(regions_config(latency, ("Oslo", "Lima"))).stderr)

@@ -177,8 +177,8 @@ class LeftOutColumns(MachineCase):
                 warning = f'"{column}" may decide the {decided} of the machines, but is not used: its cell "{cell}"'
                 self.assertIn("taken for a list of nodes", said)
                 self.assertIn(warning, said)
-                self.assertEqual(sum(warning in one for one in config["warnings"]), 1)
-                self.assertEqual(sum(warning in one for one in self.summary()["warnings"]), 1)
+                self.assertEqual(sum(warning in text for text in config["warnings"]), 1)
+                self.assertEqual(sum(warning in text for text in self.summary()["warnings"]), 1)
                 self.assertEqual(self.summary()["miners"], len(rows.split()))
 
     def test_a_bandwidth_among_words_gets_one(self):

@@ -14,8 +14,8 @@ NETWORK = {"seed": 1, "rounds": 3, "task": "synthetic", "miners": [{"count": 3}]
 
 class Remedies(InFolder):
     def test_a_misplaced_key_is_told_its_place(self):
-        for key, place in (("verification", "/protocol"), ("chunk", "/protocol/dispatch"), ("speed", "/miners/0")):
-            self.assertIn(f'"{place}/{key}"', self.run_config({**NETWORK, key: 1}, status=2).stderr)
+        for key, section in (("verification", "/protocol"), ("chunk", "/protocol/dispatch"), ("speed", "/miners/0")):
+            self.assertIn(f'"{section}/{key}"', self.run_config({**NETWORK, key: 1}, status=2).stderr)
 
     def test_only_an_empty_config_is_called_empty(self):
         for text in ("", '{"seed":', '{"seed": 1'):

@@ -35,7 +35,7 @@ class ResizedTraces(InFolder):
 
     def seconds(self, config, nodes):
         self.scale(config, nodes, "--no-advice")
-        return [round(float(one)) for one in column_of("study/scale.csv", "round_time_s")]
+        return [round(float(cell)) for cell in column_of("study/scale.csv", "round_time_s")]
 
     def test_a_size_has_the_outages_of_its_miners(self):
         for miner, seconds in (("dogwood", [1, 1, 101]), ("3", [1, 1, 101]), ("cedar", [1, 101, 101]), ("alder", [101] * 3)):

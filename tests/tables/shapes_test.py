@@ -240,8 +240,8 @@ class Stakes(Shapes):
         rest = {"accounts": accounts[:1], "staking": {"params": {"bond_denom": "ustake"}}}
         for state in (
             {"bank": {"balances": accounts}},
-            {"genutil": {"gen_txs": [{"body": {"messages": [one]}} for one in messages]}},
-            {"gentxs": [{"value": {"msg": [{"value": one}]}} for one in messages]},
+            {"genutil": {"gen_txs": [{"body": {"messages": [message]}} for message in messages]}},
+            {"gentxs": [{"value": {"msg": [{"value": message}]}} for message in messages]},
             {"staking": {"validators": validators}},
         ):
             self.assert_stakes({"app_state": rest | state})

@@ -52,7 +52,7 @@ def cell_xml(value):
 
 def sheet_xml(rows, merged=(), more=""):
     cells = "".join("<row>" + "".join(map(cell_xml, row)) + "</row>" for row in rows)
-    ranges = "".join(f'<mergeCell ref="{one}"/>' for one in merged)
+    ranges = "".join(f'<mergeCell ref="{cells}"/>' for cells in merged)
     return f"<worksheet><sheetData>{cells}{more}</sheetData><mergeCells>{ranges}</mergeCells></worksheet>"
 
 
@@ -69,7 +69,7 @@ def write_workbook(path, *sheets, formats=(), texts="", settings="", book="xl/wo
     codes = "".join(f'<numFmt numFmtId="{164 + i}" formatCode={quoteattr(code)}/>' for i, code in enumerate(formats))
     styles = "".join(f'<xf numFmtId="{number}"/>' for number in [0, *range(164, 164 + len(formats))])
     parts = [
-        *(("worksheet", one if isinstance(one, str) else sheet_xml(one)) for one in sheets),
+        *(("worksheet", sheet if isinstance(sheet, str) else sheet_xml(sheet)) for sheet in sheets),
         ("sharedStrings", f"<sst>{texts}</sst>"),
         ("styles", f"<styleSheet><numFmts>{codes}</numFmts><cellXfs>{styles}</cellXfs></styleSheet>"),
     ]

@@ -112,8 +112,8 @@ class Topologies(InFolder):
         for network in ({"topology": {"path": "net"}}, {"links": links(*rows)}):
             Path("c.json").write_text(json.dumps(graph(40, nodes=nodes, **network)))
             said = self.command("scale", "c.json", "--nodes=40", "--repetitions=1", "--verbose").stdout
-            place = ", in `cable`" if "links" in network else ""
-            self.assertIn(f"Bottleneck at 40 nodes: the graph's links{place} (10× ", said)
+            suffix = ", in `cable`" if "links" in network else ""
+            self.assertIn(f"Bottleneck at 40 nodes: the graph's links{suffix} (10× ", said)
             for limit in ("latency", "the coordinator's link", "the nodes' links"):
                 self.assertRegex(said, rf"\n +\d+  {limit} +1.00×")
         self.assertIn('the link "cable"', said)

@@ -71,7 +71,7 @@ class Results(InFolder):
         Path("base.json").write_text(json.dumps(learning(write_patients_with_total("total.csv"))))
         axes = [{"pointer": "/task/data/path", "values": ["total.csv", "clean.csv"]}]
         warnings = self.warnings_of("sweep", {"base": "base.json", "axes": axes, "repetitions": 3} | METRICS)
-        (warning,) = (one for one in warnings if "looks like a total" in one)
+        (warning,) = (text for text in warnings if "looks like a total" in text)
         self.assertRegex(warning, r"^total.csv: .*\[`path = total.csv`\]$")
 
     def test_the_summary_has_them_wherever_the_files_are(self):
@@ -142,8 +142,8 @@ class Results(InFolder):
         self.assertNotIn("predicted", str(self.inspect("b.csv", "--label=productivity")[0]))
 
     def test_a_comparison_repeats_those_of_stress_tests(self):
-        for name, own in (("a", []), ("b", ["the links are guessed"])):
-            Path("c.json").write_text(json.dumps(SMALL | {"warnings": ["the stakes are old", *own]}))
+        for name, added in (("a", []), ("b", ["the links are guessed"])):
+            Path("c.json").write_text(json.dumps(SMALL | {"warnings": ["the stakes are old", *added]}))
             self.command("stress", "c.json", "--messages=10", f"--out={name}")
         printed = self.command("diff", "a", "b", status=1).stdout
         self.assertRegex(printed, "warning.* the stakes are old")
@@ -171,12 +171,12 @@ class Hints(InFolder):
             self.assertIn('did you mean "stress/all-to-all"?', self.command(command, "all-to-all", status=2).stderr)
 
     def test_a_key_is_named_one_level_up_or_down(self):
-        for change, place in (
+        for change, pointer in (
             ('/protocol/verification={"type": "audit", "coordinator_speed": 1}', "/protocol/coordinator_speed"),
             ("/protocol/probability=0.1", "/protocol/verification/probability"),
             ("/miners/0/stop_when=1", "/stop_when"),
         ):
-            self.assertIn(f'"{place}"', self.run_config(SMALL, f"--set={change}", status=2).stderr)
+            self.assertIn(f'"{pointer}"', self.run_config(SMALL, f"--set={change}", status=2).stderr)
 
 
 if __name__ == "__main__":

@@ -23,7 +23,7 @@ import dask
 import distributed
 
 SLOWNESS = "SLOWNESS_OF_WORKER"
-LEAST_LOAD = 0.4  # of a scheduler that limits the run
+MIN_LOAD = 0.4  # of a scheduler that limits the run
 
 
 @dataclass(frozen=True)
@@ -156,7 +156,7 @@ def print_table(program: str, measured: dict[Case, Measurement]) -> None:
         f"{len(errors)} predictions is {statistics.median(errors):.1f} %, and the largest is {max(errors):.1f} %. "
         f"With both times at 0, the median is {statistics.median(plain_errors):.0f} %."
     )
-    if measured[FLOOD].scheduler_load < LEAST_LOAD:
+    if measured[FLOOD].scheduler_load < MIN_LOAD:
         raise SystemExit("The scheduler got too little CPU time for a valid fit. Repeat this on an idle machine.")
 
 

@@ -78,7 +78,11 @@ def run_all_sizes(task_s: list[float], saturation: float) -> dict[int, list[Task
 def latency_s_of(log: list[Task]) -> float:
     """Half of the usual time for which a worker is idle between two tasks."""
     by_worker = sorted(log, key=lambda task: task.worker)
-    gaps_s = [two.began_s - one.ended_s for one, two in itertools.pairwise(by_worker) if one.worker == two.worker]
+    gaps_s = [
+        later.began_s - earlier.ended_s
+        for earlier, later in itertools.pairwise(by_worker)
+        if earlier.worker == later.worker
+    ]
     return statistics.median(gaps_s) / 2
 
 

@@ -20,14 +20,14 @@ from pathlib import Path
 TASKS, MEDIAN_S, SIGMA = 32, 2.5, 0.9
 STRAGGLER_S = 30  # It begins first and ends late, so that the order of the log matters.
 SLOTS, RECORDING_SLOTS = (2, 4, 8), 4
-MOST_ERROR = 0.05
+MAX_ERROR = 0.05
 
 
 def real_s(task_s: list[float], slots: int) -> float:
     """The time of the whole command, with its start."""
     began_s = time.monotonic()
     words = ["parallel", "--plain", f"--jobs={slots}", f"--joblog={slots}.log", "sleep", ":::"]
-    subprocess.run([*words, *(f"{one:.2f}" for one in task_s)], check=True)
+    subprocess.run([*words, *(f"{seconds:.2f}" for seconds in task_s)], check=True)
     return time.monotonic() - began_s
 
 
@@ -62,4 +62,4 @@ if __name__ == "__main__":
     parser.add_argument("program", type=Path)
     path = parser.parse_args().program.resolve()
     with tempfile.TemporaryDirectory() as folder, contextlib.chdir(folder):
-        sys.exit(compare(path) > MOST_ERROR)
+        sys.exit(compare(path) > MAX_ERROR)

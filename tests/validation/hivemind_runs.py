@@ -57,7 +57,7 @@ def main():
     lines = [f"| peers (setting) | runs | {SHIPPED} | {RING} | {SPEEDS} |", "| --- | ---: | ---: | ---: | ---: |"]
     for settings, name in SETS.items():
         columns = [errors(settings, method) for method in (SHIPPED, RING, SPEEDS)]
-        cells = " | ".join(f"{100 * statistics.median(own):.0f} %, {100 * max(own):.0f} %" for own in columns)
+        cells = " | ".join(f"{100 * statistics.median(column):.0f} %, {100 * max(column):.0f} %" for column in columns)
         lines.append(f"| {name} ({', '.join(settings)}) | {len(columns[0])} | {cells} |")
     check_table("hivemind", lines, update=update)
     for settings in ("E", "BCF"):

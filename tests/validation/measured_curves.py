@@ -116,19 +116,19 @@ def table(first: list[Curve], further: list[Curve]) -> list[str]:
 def panel(curve: Curve) -> list[str]:
     """Draws the efficiency relative to the smallest size, so the straight line is at 100 %."""
 
-    def place(nodes: int, efficiency: float) -> tuple[int, int]:
+    def point_at(nodes: int, efficiency: float) -> tuple[int, int]:
         return round(56 + 42 * math.log2(nodes)), round(130 - 100 * efficiency)
 
     def points(times_s: list[float]) -> list[tuple[int, int]]:
         sizes = zip(curve.nodes, curve.predicted_s[LINEAR], times_s, strict=True)
-        return [place(nodes, ideal_s / time_s) for nodes, ideal_s, time_s in sizes]
+        return [point_at(nodes, ideal_s / time_s) for nodes, ideal_s, time_s in sizes]
 
     parts = [f'<text x="50" y="16" font-weight="bold">{curve.name}</text>']
     for percent in (0, 50, 100):
-        _, y = place(1, percent / 100)
+        _, y = point_at(1, percent / 100)
         parts.append(f'<path d="M50 {y}h180" stroke="#d5d9de"/>')
         parts.append(f'<text x="45" y="{y + 4}" text-anchor="end">{percent} %</text>')
-    parts += [f'<text x="{place(n, 0)[0]}" y="146" text-anchor="middle">{n}</text>' for n in (1, 2, 4, 8, 16)]
+    parts += [f'<text x="{point_at(n, 0)[0]}" y="146" text-anchor="middle">{n}</text>' for n in (1, 2, 4, 8, 16)]
     for method in (CALIBRATED, NOMINAL):
         if method in curve.predicted_s:
             line = " ".join(f"{x},{y}" for x, y in points(curve.predicted_s[method]))

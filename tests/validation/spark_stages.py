@@ -34,5 +34,7 @@ if __name__ == "__main__":
     print("| each task takes | within 10 % | median error | largest error |")
     print("| --- | ---: | ---: | ---: |")
     for name, lengths in (("its recorded time", list), ("the mean time", equalised)):
-        times_s = [simulated_s(options.program, lengths(one["task_s"]), one["cores"], LATENCY_S) for one in stages]
-        print_row(name, [time_s / one["measured_s"] - 1 for time_s, one in zip(times_s, stages, strict=True)])
+        times_s = [
+            simulated_s(options.program, lengths(stage["task_s"]), stage["cores"], LATENCY_S) for stage in stages
+        ]
+        print_row(name, [time_s / stage["measured_s"] - 1 for time_s, stage in zip(times_s, stages, strict=True)])

@@ -67,7 +67,7 @@ def tables(cases: list[Case], listed: list[Case]) -> str:
         "| case | measured round | error with `tcp` | without it | lost work: measured, predicted | warning |",
         "| --- | ---: | ---: | ---: | ---: | --- |",
     ]
-    for case in sorted(listed, key=lambda one: one.tcp.error):
+    for case in sorted(listed, key=lambda case: case.tcp.error):
         lost = f"{100 * case.lost_share:.0f} %, {100 * case.tcp.lost_share:.0f} %"
         lines.append(
             f"| `{case.name}` | {case.measured_s:.2f} s | {100 * case.tcp.error:+.1f} % | "

@@ -21,7 +21,7 @@ class Array:
 class ArrayRecord(dict):
     def __init__(self, arrays=()):
         is_list = isinstance(arrays, list)
-        super().__init__({str(index): Array(one) for index, one in enumerate(arrays)} if is_list else arrays)
+        super().__init__({str(index): Array(array) for index, array in enumerate(arrays)} if is_list else arrays)
 
     def to_numpy_ndarrays(self):
         return [array.numpy() for array in self.values()]

@@ -20,7 +20,7 @@ class FedAvg:
         contents = [reply.content for reply in replies]
         counts = [content["metrics"]["num-examples"] for content in contents]
         layers = {name: [content["arrays"][name].numpy() for content in contents] for name in contents[0]["arrays"]}
-        return ArrayRecord({name: Array(self._combine(name, own, counts)) for name, own in layers.items()}), None
+        return ArrayRecord({name: Array(self._combine(name, arrays, counts)) for name, arrays in layers.items()}), None
 
     def _combine(self, name, layers, counts):
         return np.average(layers, axis=0, weights=counts)
