@@ -24,7 +24,7 @@ stakemine_test(NAME source_rules_test
   DEFINITIONS STAKEMINE_MODULE_DEPENDENCIES="${STAKEMINE_MODULE_DEPENDENCIES}")
 
 if(NOT STAKEMINE_SANITIZE)
-  add_test(NAME LastLines COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/last_lines_test.py)
+  add_test(NAME TestSummary COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_summary_test.py)
 endif()
 
 # A package with sanitizers or coverage could be used only by a program with the same instrumentation.

@@ -14,7 +14,8 @@ set_tests_properties(Guards.AllCommands PROPERTIES TIMEOUT 600 ENVIRONMENT "${en
 add_test(NAME Guards.Limits COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/limits_test.py $<TARGET_FILE:stakemine>)
 add_test(NAME Guards.ReadBack COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/read_back_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Guards.ReadBack PROPERTIES TIMEOUT 600)
-add_test(NAME Guards.PlainOutput COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/plain_output_test.py $<TARGET_FILE:stakemine>)
+add_test(NAME Guards.PrintedCauses
+  COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/printed_causes_test.py $<TARGET_FILE:stakemine>)
 add_library(imitated_server MODULE ${PROJECT_SOURCE_DIR}/tests/support/imitated_server.cpp)
 target_link_libraries(imitated_server PRIVATE stakemine::options ${CMAKE_DL_LIBS})
 add_test(NAME Guards.Containers COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/containers_test.py $<TARGET_FILE:stakemine>)

@@ -32,7 +32,8 @@ add_test(NAME Round.ComparedRunsObeyTheLaws COMMAND ${round_python}/compared_run
 add_test(NAME Round.SilencesObeyTheLaws
   COMMAND ${round_python}/silences_test.py $<TARGET_FILE:stakemine> $<TARGET_FILE:random_rounds>)
 set_tests_properties(Round.SilencesObeyTheLaws PROPERTIES LABELS random TIMEOUT 1200)
-add_test(NAME Round.HasTheKnownAnswers COMMAND ${round_python}/known_answers_test.py $<TARGET_FILE:stakemine>)
+add_test(NAME Round.StragglersHaveTheKnownAnswers
+  COMMAND ${round_python}/stragglers_and_outages_test.py $<TARGET_FILE:stakemine>)
 
 find_path(SIMGRID_INCLUDE_DIR simgrid/s4u.hpp)
 find_library(SIMGRID_LIBRARY simgrid)
@@ -64,7 +65,7 @@ else()
   set_tests_properties(Round.BusyCoordinatorAgreesWithSimGrid PROPERTIES LABELS random)
 endif()
 set_tests_properties(Round.RandomConfigsObeyTheLaws Round.ComparedRunsObeyTheLaws Round.AgreesWithSimGrid
-  Round.HasTheKnownAnswers PROPERTIES LABELS random TIMEOUT 1800)
+  Round.StragglersHaveTheKnownAnswers PROPERTIES LABELS random TIMEOUT 1800)
 
 add_test(NAME Round.AsynchronousRunsReportLosses COMMAND ${round_python}/asynchronous_test.py $<TARGET_FILE:stakemine>)
 add_test(NAME Round.ChecksAndVotesAreFair COMMAND ${round_python}/checks_and_votes_test.py $<TARGET_FILE:stakemine>)
@@ -75,8 +76,8 @@ set_tests_properties(Round.BytesAreWhatWasCarried Round.MeasuredSpeedsAreFair PR
 add_test(NAME Round.ExchangesHaveTheKnownAnswers COMMAND ${round_python}/exchanges_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.ExchangesHaveTheKnownAnswers PROPERTIES LABELS random TIMEOUT 1800)
 add_test(NAME Round.LeadersFollowTheFormulas COMMAND ${round_python}/leaders_test.py $<TARGET_FILE:stakemine>)
-add_test(NAME Round.ProtectedPairsRun COMMAND ${round_python}/protected_pairs_test.py $<TARGET_FILE:stakemine>)
-set_tests_properties(Round.LeadersFollowTheFormulas Round.ProtectedPairsRun PROPERTIES LABELS random TIMEOUT 600)
+add_test(NAME Round.PrivacyAndAuditsCombine COMMAND ${round_python}/privacy_and_audits_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Round.LeadersFollowTheFormulas Round.PrivacyAndAuditsCombine PROPERTIES LABELS random TIMEOUT 600)
 
 add_test(NAME Round.CoordinatorHasTheKnownAnswers COMMAND ${round_python}/coordinator_test.py $<TARGET_FILE:stakemine>)
 add_test(NAME Round.QueueHasTheKnownAnswers COMMAND ${round_python}/queue_test.py $<TARGET_FILE:stakemine>)
@@ -89,7 +90,7 @@ set_tests_properties(Round.GuidedChunksFollowTheModel PROPERTIES LABELS random T
 add_test(NAME Round.UnequalMinersGetPieces COMMAND ${round_python}/unequal_miners_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.UnequalMinersGetPieces PROPERTIES LABELS random TIMEOUT 600)
 
-add_test(NAME Round.DeadlinesSpareHealthyMiners COMMAND ${round_python}/deadlines_test.py $<TARGET_FILE:stakemine>)
+add_test(NAME Round.DeadlinesSpareHealthyMiners COMMAND ${round_python}/heartbeats_test.py $<TARGET_FILE:stakemine>)
 add_test(NAME Round.LargeModelsAreShardedAndSummed COMMAND ${round_python}/large_models_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.DeadlinesSpareHealthyMiners Round.LargeModelsAreShardedAndSummed
   PROPERTIES LABELS random TIMEOUT 600)
@@ -108,32 +109,40 @@ add_test(NAME Round.StoppedTransfersLeaveTheLinks
   COMMAND ${round_python}/stopped_transfers_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.StoppedTransfersLeaveTheLinks PROPERTIES LABELS random TIMEOUT 600)
 
-add_test(NAME Round.ShardsKeepTheirLengths COMMAND ${round_python}/lengths_test.py $<TARGET_FILE:stakemine>)
+add_test(NAME Round.ShardsKeepTheirLengths COMMAND ${round_python}/shard_lengths_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.ShardsKeepTheirLengths PROPERTIES LABELS random TIMEOUT 600)
 
 add_test(NAME Round.LossesFollowFromTheHistory COMMAND ${round_python}/lost_work_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.LossesFollowFromTheHistory PROPERTIES LABELS random TIMEOUT 600)
 
-add_test(NAME Round.PathsHaveTheKnownAnswers COMMAND ${round_python}/paths_test.py $<TARGET_FILE:stakemine>)
+add_test(NAME Round.PathsHaveTheKnownAnswers COMMAND ${round_python}/critical_paths_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.PathsHaveTheKnownAnswers PROPERTIES LABELS random TIMEOUT 600)
 
 add_test(NAME Round.RandomNetworksKeepTheInvariants COMMAND ${round_python}/invariants_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.RandomNetworksKeepTheInvariants PROPERTIES LABELS random TIMEOUT 600)
 
-add_test(NAME Round.LanesAndTracesShowTheRecords COMMAND ${round_python}/pictures_test.py $<TARGET_FILE:stakemine>)
+add_test(NAME Round.LanesAndTracesShowTheRecords
+  COMMAND ${round_python}/lanes_and_traces_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.LanesAndTracesShowTheRecords PROPERTIES LABELS random TIMEOUT 600)
 
 add_test(NAME Round.PostsAgree COMMAND ${round_python}/posts_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.PostsAgree PROPERTIES LABELS random TIMEOUT 600)
 
-add_test(NAME Round.LargeNetworksKeepTheirLimits COMMAND ${round_python}/growth_test.py $<TARGET_FILE:stakemine>)
-set_tests_properties(Round.LargeNetworksKeepTheirLimits PROPERTIES LABELS random TIMEOUT 600)
+add_test(NAME Round.LargeNetworksKeepTheirLimits
+  COMMAND ${round_python}/large_networks_test.py $<TARGET_FILE:stakemine>)
+add_test(NAME Round.SparseDrawsAreFair COMMAND ${round_python}/sparse_draws_test.py $<TARGET_FILE:stakemine>)
+add_test(NAME Round.AsynchronousRunsKeepTheirPlans
+  COMMAND ${round_python}/reallocation_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Round.LargeNetworksKeepTheirLimits Round.SparseDrawsAreFair Round.AsynchronousRunsKeepTheirPlans
+  PROPERTIES LABELS random TIMEOUT 600)
 
 add_test(NAME Round.LargeRunsShareTheirWork COMMAND ${round_python}/large_runs_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.LargeRunsShareTheirWork PROPERTIES LABELS random TIMEOUT 600)
 
-add_test(NAME Round.RunsOnRealThreads COMMAND ${round_python}/threads_test.py $<TARGET_FILE:stakemine>)
-set_tests_properties(Round.RunsOnRealThreads PROPERTIES LABELS random TIMEOUT 600)
+add_test(NAME Round.RunsOnRealThreads COMMAND ${round_python}/real_threads_test.py $<TARGET_FILE:stakemine>)
+add_test(NAME Round.AsynchronousModeSharesFeatures
+  COMMAND ${round_python}/asynchronous_features_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Round.RunsOnRealThreads Round.AsynchronousModeSharesFeatures PROPERTIES LABELS random TIMEOUT 600)
 add_test(NAME Stress.GivesHonestVerdicts COMMAND ${round_python}/stress_verdicts_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Stress.GivesHonestVerdicts PROPERTIES LABELS random TIMEOUT 600)
 add_test(NAME Round.ScaffoldReachesTheOptimum COMMAND ${round_python}/scaffold_test.py $<TARGET_FILE:stakemine>)

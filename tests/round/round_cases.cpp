@@ -215,7 +215,7 @@ class CaseDrawer {
 Changes RoundCase::changes() const {
   Changes all = base;
   for (const Changes& part : parts) all.insert(all.end(), part.begin(), part.end());
-  std::erase(all, "/runtime/clock=wall");  // threads_test.py checks the wall clock.
+  std::erase(all, "/runtime/clock=wall");  // real_threads_test.py checks the wall clock.
   return all;
 }
 

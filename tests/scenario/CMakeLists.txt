@@ -15,7 +15,7 @@ stakemine_test(NAME commands_test
           first_steps_test.cpp hardship_test.cpp hospital_test.cpp incentives_command_test.cpp inputs_test.cpp interrupt_test.cpp
           large_config_test.cpp long_run_test.cpp researcher_test.cpp scaling_engineer_test.cpp
           stress_command_test.cpp study_commands_test.cpp saved_tables_test.cpp
-          joining_commands_test.cpp judgement_test.cpp rated_networks_test.cpp training_commands_test.cpp vectors_test.cpp
+          joining_commands_test.cpp failing_networks_test.cpp rated_networks_test.cpp training_commands_test.cpp vectors_test.cpp
   LIBRARIES stakemine_test_program fmt::fmt nlohmann_json::nlohmann_json)
 stakemine_test(NAME whole_runs_test
   SOURCES attack_report_test.cpp byzantine_digits_test.cpp learning_scenario_test.cpp local_steps_test.cpp
@@ -33,8 +33,9 @@ if(NOT STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the 
   add_test(NAME Findings.OfHundreds COMMAND ${findings_test} --cases 300 CONFIGURATIONS long)
   set_tests_properties(Findings PROPERTIES TIMEOUT 300)
   set_tests_properties(Findings.OfHundreds PROPERTIES LABELS long TIMEOUT 1800)
-  add_test(NAME ResultTables COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/result_tables_test.py $<TARGET_FILE:stakemine>)
-  set_tests_properties(ResultTables PROPERTIES TIMEOUT 600)
+  add_test(NAME PrintedResults
+    COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/printed_results_test.py $<TARGET_FILE:stakemine>)
+  set_tests_properties(PrintedResults PROPERTIES TIMEOUT 600)
   add_test(NAME KeptFolders COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/kept_folders_test.py $<TARGET_FILE:stakemine>
     $<TARGET_FILE:faulty_disk>)
   set_tests_properties(KeptFolders PROPERTIES TIMEOUT 300)
@@ -67,11 +68,18 @@ add_test(NAME SlurmSweep COMMAND ${PROJECT_SOURCE_DIR}/tests/ranks/with_slurm
 set_tests_properties(SlurmSweep PROPERTIES LABELS slurm SKIP_RETURN_CODE 77 TIMEOUT 600)
 if(NOT STAKEMINE_SANITIZE)
   add_test(NAME TrainingFigures COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/training_figures_test.py $<TARGET_FILE:stakemine>)
-  set_tests_properties(TrainingFigures PROPERTIES TIMEOUT 300)
+  add_test(NAME AllocationBySpeed
+    COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/allocation_by_speed_test.py $<TARGET_FILE:stakemine>)
+  set_tests_properties(TrainingFigures AllocationBySpeed PROPERTIES TIMEOUT 300)
 endif()
 if(NOT STAKEMINE_SANITIZE)
   add_test(NAME Approximations COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/approximations_test.py)
   add_test(NAME PublishedRules COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/published_rules_test.py)
-  set_tests_properties(Approximations PublishedRules PROPERTIES TIMEOUT 300
+  add_test(NAME RunAdvice COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/run_advice_test.py)
+  add_test(NAME StudyCaveats COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/study_caveats_test.py)
+  add_test(NAME SubnetAnswers COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/subnet_answers_test.py)
+  add_test(NAME QuorumTies COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/quorum_ties_test.py)
+  set_tests_properties(Approximations PublishedRules RunAdvice StudyCaveats SubnetAnswers QuorumTies
+    PROPERTIES TIMEOUT 300
     ENVIRONMENT "STAKEMINE_PROGRAM=$<TARGET_FILE:stakemine>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/tables")
 endif()

@@ -1,18 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Training figures mean what they say: class weights, the positive class, start_from, compare and speeds."""
+"""Training figures mean what they say: class weights, the positive class, start_from and compare."""
 
-import csv
 import json
 import math
-import pathlib
 import random
 import statistics
 import subprocess
-import sys
-import tempfile
 import unittest
-
-PROGRAM = str(pathlib.Path(sys.argv.pop(1)).resolve())
+from run_case import PROGRAM, Runs
 
 
 def patients(count, label, seed=1):
@@ -25,49 +20,6 @@ def patients(count, label, seed=1):
 def marked_test_rows(model):
     bits = "".join(f"{int(digit, 16):04b}" for digit in model["split"]["test_rows"])
     return {row for row, bit in enumerate(bits) if bit == "1"}
-
-
-class Runs(unittest.TestCase):
-    def setUp(self):
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        self.folder = pathlib.Path(folder.name)
-        self.count = 0
-
-    def table(self, rows, **options):
-        self.count += 1
-        with open(self.folder / f"{self.count}.csv", "w", newline="") as file:
-            writer = csv.DictWriter(file, list(rows[0]))
-            writer.writeheader()
-            writer.writerows(rows)
-        marks = {"split_column": "test"} if "test" in rows[0] else {}
-        return {"type": "csv", "path": f"{self.count}.csv", "label": "y", **marks, **options}
-
-    def start(self, config):
-        self.count += 1
-        (self.folder / "config.json").write_text(json.dumps({"seed": 1, "rounds": 5, "miners": [{"count": 2}], **config}))
-        words = [PROGRAM, "run", "config.json", "--threads", "1", "--out", f"run{self.count}"]
-        return subprocess.run(words, cwd=self.folder, capture_output=True, text=True, check=False)
-
-    def simulate(self, config):
-        run = self.start(config)
-        self.assertEqual(run.returncode, 0, run.stderr)
-        run.path = self.folder / f"run{self.count}"
-        run.text = " ".join(run.stdout.split())
-        for name in ["summary", "model"]:
-            if (run.path / f"{name}.json").exists():
-                setattr(run, name, json.loads((run.path / f"{name}.json").read_text()))
-        for name in ["miners", "rounds"]:
-            setattr(run, name, list(csv.DictReader((run.path / f"{name}.csv").read_text().splitlines())))
-        return run
-
-    def learn(self, data, config=None, **task):
-        return self.simulate({"task": {"type": "learning", "data": data, "placement": "iid", **task}, **(config or {})})
-
-    def refusal(self, data, **task):
-        run = self.start({"task": {"type": "learning", "data": data, **task}})
-        self.assertEqual(run.returncode, 2)
-        return run.stderr
 
 
 class Training(Runs):
@@ -298,32 +250,6 @@ class Warnings(Runs):
         for stored in ({}, {"positive_class": [2]}):
             refusal = self.refusal(data, start_from=self.learn(data, **stored).path.name, positive_class=[1, 2])
             self.assertRegex(refusal, r"\Aconfig.json: /task/positive_class: makes other classes than .*\n\Z")
-
-
-class Speeds(Runs):
-    def test_matched_speeds_have_no_mismatch(self):
-        run = self.learn(
-            {"type": "make_classification", "n_samples": 240, "n_features": 10},
-            {"miners": [{"speed": "1 kflop/s"}, {"speed": "4 kflop/s"}]},
-            placement={"type": "coordinator", "shards": 30},
-            training={"type": "federated_averaging", "local_steps": 8, "match_speed": True},
-        )
-        self.assertEqual({row.get("mismatch_s", "") for row in run.rounds}, {""})
-
-    def shards_of_last(self, rule, last, **config):
-        task = {"type": "synthetic", "shards": 40, "shard_work": "100 Mflop", "shard_size": 0, "result_size": 0}
-        miners = [{"count": 3, "speed": "1 Gflop/s"}, {"name": "last", "speed": last}]
-        allocation = {"type": rule, "speed": "measured"}
-        run = self.simulate({"rounds": 40, "task": task, "miners": miners, "allocation": allocation, **config})
-        return int(run.miners[-1]["shards"])
-
-    def test_a_miner_that_was_down_works_again(self):
-        faults = {"churn": [{"groups": ["last"], "from": "3 s", "until": "6 s"}]}
-        for rule in ["webster", "dhondt", "largest_remainder"]:
-            self.assertGreater(self.shards_of_last(rule, "1 Gflop/s", faults=faults, protocol={"deadline": "30 s"}), 300)
-
-    def test_a_slow_miner_is_tried_only_now_and_then(self):
-        self.assertIn(self.shards_of_last("webster", "5 Mflop/s") - 10, range(1, 7))
 
 
 if __name__ == "__main__":

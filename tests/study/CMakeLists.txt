@@ -8,9 +8,10 @@ stakemine_test(NAME study_test
 stakemine_test(NAME study_threads_test SOURCES batch_test.cpp study_test.cpp together_test.cpp host_program_test.cpp
   LIBRARIES stakemine::study fmt::fmt TBB::tbb)
 if(NOT STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the program.
-  foreach(script estimates folders answers scaling stake_mine imbalance new_seeds one_judge remedies brute_force
-                 long_runs designs goal_laws decisions race yardstick loss_and_chance starts decided_lines large_studies
-                 harmless standard_designs)
+  foreach(script estimates folders useful_work checked_answers sweep_tables scale_advice member_gains scaling stake_mine
+                 imbalance new_seeds studies_agree remedies brute_force long_runs designs goal_laws decisions
+                 stated_facts config_hints decision_guarantees decision_quality size_of_job random_rounding
+                 starting_settings decided_lines large_studies harmless standard_designs)
     add_test(NAME study.${script} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${script}_test.py $<TARGET_FILE:stakemine>)
     set_tests_properties(study.${script} PROPERTIES TIMEOUT 600)
   endforeach()

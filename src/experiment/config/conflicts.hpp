@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The table of features that do not run together. A new feature is a row of features.hpp, and a new conflict is a row
 /// of conflicts.cpp. The errors and the table in docs/reference/limits.md follow from them
-/// (tests/experiment/pairs_test.cpp).
+/// (tests/experiment/feature_pairs_test.cpp).
 ///
-/// Give a new feature an example in `tests/experiment/feature_examples.hpp`; `pairs_test` then runs it with every other
-/// feature. With `STAKEMINE_WRITE_PAIRS=1`, that test also prints the table of conflicts for the page on limits.
+/// Give a new feature an example in `tests/experiment/feature_examples.hpp`; `feature_pairs_test` then runs it with
+/// every other feature. With `STAKEMINE_WRITE_PAIRS=1`, that test also prints the table of conflicts for the page on
+/// limits.
 #pragma once
 
 #include "stakemine/config/reader.hpp"

@@ -4,7 +4,7 @@
 /// aggregators follow the size.
 ///
 /// To add a setting, give it an enumerator (scale_design.hpp), write a function that lists its values, give it a row in
-/// the table, and add a case to tests/study/starts_test.py. The words for its fields belong in
+/// the table, and add a case to tests/study/starting_settings_test.py. The words for its fields belong in
 /// report/answer/change_names.cpp.
 #pragma once
 

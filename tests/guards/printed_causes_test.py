@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A printed result names the true cause, and names it once. Usage: plain_output_test.py PROGRAM"""
+"""A printed result names the true cause, and names it once. Usage: printed_causes_test.py PROGRAM"""
 
 import subprocess
 

@@ -15,7 +15,7 @@
 
 #include <gmock/gmock.h>
 
-namespace stakemine::network::stop_test {
+namespace stakemine::network::stopped_transfers_test {
 namespace {
 
 using testing::ElementsAre;
@@ -188,4 +188,4 @@ TEST(StoppedTransfers, MayBeVeryMany) {
 }
 
 }  // namespace
-}  // namespace stakemine::network::stop_test
+}  // namespace stakemine::network::stopped_transfers_test

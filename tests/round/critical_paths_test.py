@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What rounds wait for. The right figures follow from arithmetic. Usage: paths_test.py PROGRAM"""
+"""What rounds wait for. The right figures follow from arithmetic. Usage: critical_paths_test.py PROGRAM"""
 
 import sys
 import unittest

@@ -14,6 +14,15 @@ DEADLINE = {"protocol": {"deadline": "120 s"}}
 AUDITS = {"protocol": {"verification": {"type": "audit", "probability": 0.1}}}
 BLOBS = {"type": "learning", "data": {"type": "make_blobs"}, "placement": "iid", "training": "federated_averaging"}
 REGIONS = [{"name": "eu", "groups": ["near"]}, {"name": "us", "groups": ["far"]}]
+SUBNET = {
+    "seed": 1,
+    "rounds": 2,
+    "task": {"type": "synthetic", "shards": 40},
+    "miners": [{"name": "small", "count": 6, "stake": 10}, {"name": "large", "count": 4, "stake": 100}],
+    "validators": [{"count": 3}],
+    "consensus": "yuma",
+    "incentives": {"reward": "consensus"},
+}
 
 
 def group(**keys):
@@ -199,6 +208,21 @@ class Guesses(InFolder):
         self.assertIn('"backups"', self.errors({"protocol": {"dispatch": {"speculation": True}}}))
         self.assertIn("/protocol/dispatch/backups", self.errors({"protocol": {"speculation": True}}))
         self.assertIn('mean "compound"', self.errors({"incentives": {"restake": True}}))
+
+
+class Synonyms(InFolder):
+    def test_synonyms_get_a_hint(self):
+        for change, meant in {
+            "/workers=3": "miners",
+            "/num_rounds=3": "rounds",
+            "/min_stake=3": "/identity/minimum_stake",
+            "/lr=1": "/task/training/learning_rate",
+            "/miners/0/ping_ms=3": "latency",
+            "/miners/0/uplink=3": "upload",
+            "/protocol/timeout=3": "deadline",
+            "/aggregation=average": "mean",
+        }.items():
+            self.assertIn(f'did you mean "{meant}"', self.run_config(SUBNET, "--set", change, status=2).stderr)
 
 
 if __name__ == "__main__":

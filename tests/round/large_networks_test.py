@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Large networks: sparse draws and books, the bound on memory, and what a slow run says."""
+"""Large networks: the bound on memory, the default of delta, and what a slow run says."""
 
 import json
 import os
@@ -10,131 +10,13 @@ import subprocess
 import sys
 import tempfile
 import unittest
-from collections import Counter
 from pathlib import Path
-
-from stored_run import run_tables
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "bench"))
 from growth_bench import measure, memory_bound
 from growth_designs import design, merged
 
 PROGRAM = sys.argv.pop(1)
-
-
-def with_clients(miners: list, rounds: int, **training) -> dict:
-    count = sum(group.get("count", 1) for group in miners)
-    task = {"training": {"client_draw": "sparse", **training}, "data": {"n_samples": 5 * count}}
-    return merged(design("learn-100-clients", count), {"miners": miners, "rounds": rounds, "task": task})
-
-
-def drawn_by_round(config: dict) -> list[tuple[int, ...]]:
-    rounds = [[] for _ in range(config["rounds"])]
-    for row in run_tables(PROGRAM, config)["history"]:
-        rounds[int(row["round"]) - 1].append(int(row["miner"]))
-    return [tuple(sorted(miners)) for miners in rounds]
-
-
-class SparseDraws(unittest.TestCase):
-    ROUNDS = 2000
-    STAKES = (1, 2, 3, 10)
-
-    def expect_shares(self, expected: dict, **training) -> None:
-        miners = [{"stake": stake} for stake in self.STAKES]
-        drawn = Counter(drawn_by_round(with_clients(miners, self.ROUNDS, clients_per_round=2, **training)))
-        self.assertLessEqual(set(drawn), set(expected))
-        for clients, share in expected.items():
-            deviation = (self.ROUNDS * share * (1 - share)) ** 0.5
-            self.assertAlmostEqual(drawn[clients], self.ROUNDS * share, delta=4 * deviation + 1, msg=clients)
-
-    def test_all_pairs_are_equally_likely(self):
-        self.expect_shares({(a, b): 1 / 6 for b in range(4) for a in range(b)})
-
-    def test_clients_are_drawn_one_after_another_by_stake(self):
-        def in_order(a, b):
-            return self.STAKES[a] / 16 * self.STAKES[b] / (16 - self.STAKES[a])
-
-        pairs = {(a, b): in_order(a, b) + in_order(b, a) for b in range(4) for a in range(b)}
-        self.expect_shares(pairs, client_sampling="stake")
-
-    def test_poisson_draws_each_miner_independently(self):
-        shares = {(): 1.0}
-        for miner, rate in enumerate((1 / 6, 2 / 6, 3 / 6, 1)):  # The largest stake cannot have a rate above 1.
-            shares = {
-                clients + taken: share * (rate if taken else 1 - rate)
-                for clients, share in shares.items()
-                for taken in ((), (miner,))
-            }
-        self.expect_shares({key: share for key, share in shares.items() if share > 0}, client_sampling="poisson")
-
-    def test_a_miner_that_has_left_is_not_drawn_until_it_is_back(self):
-        miners = [{"name": "away", "count": 3}, {"name": "here", "count": 3}]
-        config = with_clients(miners, 60, clients_per_round=2)
-        absence = {"type": "window", "from": "0.5 s", "until": "1.5 s", "effect": "leave", "groups": ["away"]}
-        config |= {"faults": {"churn": [absence]}, "protocol": {"deadline": 0.1}}
-        history = run_tables(PROGRAM, config)["history"]
-        sent = [float(row["sent_s"]) for row in history if int(row["miner"]) < 3]
-        self.assertEqual({(time_s > 0.5) + (time_s >= 1.5) for time_s in sent}, {0, 2})
-
-    def test_it_needs_clients(self):
-        config = with_clients([{"count": 10}], 1)
-        del config["task"]["training"]["clients_per_round"]
-        self.assertIn("/task/training/client_draw: has no effect", measure(PROGRAM, config).text)
-
-
-class FewWorkers(unittest.TestCase):
-    def test_each_round_divides_its_emission_among_its_clients(self):
-        for validators in ({}, {"validators": [{"count": 2}], "consensus": "quorum"}):
-            config = with_clients([{"count": 1100}], 40, clients_per_round=50) | validators
-            tables = run_tables(PROGRAM, config)
-            shards, pay = Counter(), Counter()
-            for row in tables["history"]:
-                shards[row["round"]] += int(row["shards"])
-            for row in tables["history"]:
-                pay[int(row["miner"])] += 1e9 * int(row["shards"]) / shards[row["round"]]
-            for miner, row in enumerate(tables["miners"]):
-                self.assertAlmostEqual(float(row["reward"]), pay[miner], delta=40)
-
-
-class KeptPlans(unittest.TestCase):
-    """Each of ten equal miners needs about a second for its nine shards."""
-
-    def history(self, share: float | None, away: int, until: float) -> list[tuple[float, int, int]]:
-        absence = {"type": "window", "from": 0, "until": until, "effect": "leave", "groups": ["away"]}
-        groups = [{"name": "away", "count": away, "speed": 9}, {"name": "here", "count": 10 - away, "speed": 9}]
-        config = {
-            "seed": 1,
-            "rounds": 60,
-            "task": {"type": "synthetic", "shards_per_miner": 9, "shard_work": 1},
-            "miners": [group for group in groups if group["count"]],
-            "allocation": "webster",
-            "protocol": {"mode": "asynchronous", "deadline": 2, "asynchronous": {}},
-            "faults": {"churn": [absence | ({"from": 0.5} if away == 10 else {})]},
-        }
-        if share is not None:
-            config["protocol"]["asynchronous"]["reallocate_after"] = share
-        rows = run_tables(PROGRAM, config)["history"]
-        return sorted((float(row["sent_s"]), int(row["miner"]), int(row["shards"])) for row in rows)
-
-    def test_a_miner_that_comes_back_waits_for_the_share(self):
-        at_once, kept = self.history(None, 1, 0.5), self.history(0.5, 1, 0.5)
-        self.assertEqual(self.history(0, 1, 0.5), at_once)
-        self.assertEqual([shards for _, _, shards in at_once].count(10), 9)
-        self.assertIn((0.5, 0, 9), at_once)
-        # Five of the nine begin again on the old plan, and the absent one begins with the last of them.
-        on_old_plan = [sent for sent, _, shards in kept if shards == 10]
-        self.assertEqual(len(on_old_plan), 9 + 5)
-        self.assertEqual(next(sent for sent, miner, _ in kept if miner == 0), on_old_plan[-1])
-
-    def test_the_run_goes_on_after_all_have_left(self):
-        self.assertEqual(self.history(1, 10, 30)[10:20], [(30, miner, 9) for miner in range(10)])
-
-    def test_quotas_cover_all_rounds_of_a_plan(self):
-        for name in ("async-speed-kept", "async-reputation-kept"):
-            config = merged(design(name, 200), {"rounds": 500, "protocol": {"asynchronous": {"buffer": 1}}})
-            tables = run_tables(PROGRAM, config, ())
-            shards = sum(float(row["shards"]) for row in tables["rounds"])
-            self.assertAlmostEqual(sum(float(row["quota"]) for row in tables["miners"]), shards, delta=1e-6)
 
 
 def with_optimizers(miners: int) -> dict:

@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Answers and advice name what a decision depends on, and compare only what is comparable."""
+"""Studies and comparisons name what their choice depends on, and rank only what is comparable."""
 
 import json
-import random
 import unittest
 from pathlib import Path
 
-from table_files import TIMING, InFolder, column_of, write_csv
+from advice_case import CLASSES, AdviceCase, advice_in, visits
+from table_files import TIMING
 
 SUBNET = {
     "seed": 1,
@@ -17,47 +17,9 @@ SUBNET = {
     "consensus": "yuma",
     "incentives": {"reward": "consensus"},
 }
-CLASSES = {"type": "make_classification", "n_samples": 2000, "n_features": 12, "n_informative": 8, "n_classes": 4}
 
 
-def advice_in(folder):
-    return json.loads(Path(folder, "advice.json").read_text())
-
-
-def visits(**keys):
-    """Returns a config for patients with two rows each and a rare outcome."""
-    draw = random.Random(1)
-    ages = [draw.randrange(100) for _ in range(2000)]
-    rows = [[row // 2, age, int(draw.random() < 0.5 * (age / 100) ** 3)] for row, age in enumerate(ages)]
-    write_csv("rows.csv", [["patient", "age", "ill"], *rows])
-    data = {"type": "csv", "path": "rows.csv", "label": "ill", "standardize": True} | keys
-    training = {"type": "distributed_gradient", "learning_rate": 1}
-    task = {"type": "learning", "data": data, "placement": "iid", "training": training}
-    return {"seed": 1, "rounds": 40, "task": task, "miners": [{"count": 2}]}
-
-
-class Decisions(InFolder):
-    def findings(self, config):
-        self.run_config(config)
-        return Path("run/findings.json").read_text()
-
-    def sweep(self, base, pointer, values, metric):
-        Path("base.json").write_text(json.dumps(base))
-        axes = [{"pointer": pointer, "values": values}]
-        sweep = {"base": "base.json", "axes": axes, "repetitions": 2, "metrics": [metric]}
-        Path("sweep.json").write_text(json.dumps(sweep))
-        return " ".join(self.command("sweep", "sweep.json", "--out=out", "--force", "--threads=1").stdout.split())
-
-    def test_a_tie_does_not_advise_the_mean(self):
-        placement = {"type": "dirichlet", "alpha": 0.3}
-        task = {"type": "learning", "data": CLASSES | {"class_sep": 2}, "placement": placement}
-        miners = [{"count": 15}, {"count": 5, "behavior": {"type": "inner_product", "scale": 4}}]
-        found = self.findings({"seed": 3, "rounds": 30, "task": task, "miners": miners, "aggregation": "krum"})
-        self.assertRegex(found, "(?s)Better [a-z ]*: `trimmed_mean`.*aggregation mean, attacked yes")
-        self.assertRegex(found, r"(?s)for 25.0 % of the stake.*attackers' share of the weight 1?\d\.\d %")
-        (advice,) = advice_in("run")
-        self.assertIn("trimmed_mean", str(advice["set"]))
-
+class StudyCaveats(AdviceCase):
     def test_different_losses_are_not_ranked(self):
         base = visits(ignore=["patient"]) | {"rounds": 3}
         for other in ("linear_regression", {"type": "linear_svm"}):
@@ -67,17 +29,6 @@ class Decisions(InFolder):
         for other, metric in (("linear_svm", "test_accuracy"), ("multilayer_perceptron", "test_loss")):
             said = self.sweep(base, "/task/model", ["softmax_regression", other], metric)
             self.assertNotIn("cannot be compared", said)
-
-    def test_a_larger_clip_corrects_low_risks(self):
-        config, privacy = visits(ignore=["patient"]), {"unit": "record", "budget": 8}
-        self.assertRegex(self.findings(config | {"privacy": privacy | {"clip": 0.5}}), "(?s)too low.*/privacy/clip")
-        self.assertNotIn("too low", self.findings(config | {"privacy": privacy | {"clip": 5}}))
-
-    def test_the_hub_is_not_blamed_for_the_link_of_a_leader(self):
-        votes = {"type": "quorum", "timeout": "1 s", "leader": {"timeout": "100 s", "link": "own"}}
-        found = self.findings(TIMING | {"miners": [{"count": 20}], "validators": [{"count": 2}], "consensus": votes})
-        self.assertIn("leader's link", found)
-        self.assertNotIn("10 Gbit/s", found)
 
     def test_a_plan_does_not_show_the_largest_loss_as_a_mean(self):
         lossy = {"miners": [{"count": 40}], "faults": {"loss": {"rate": 0.05}}, "protocol": {"deadline": "9 s"}}
@@ -127,15 +78,6 @@ class Decisions(InFolder):
         models = ["softmax_regression", "linear_svm"]
         self.assert_goal_warns(visits(), "/task/model", models, "train_loss", "cannot be compared")
 
-    def test_a_leave_after_the_run_does_not_change_who_completes_a_quorum(self):
-        protocol = {"deadline": "1000 s", "quorum": 0.5, "notice_leave": True}
-        base = TIMING | {"rounds": 3, "miners": [{"count": 12}], "protocol": protocol}
-        results = []
-        for churn in ([], [{"from": "1e8 s", "effect": "leave"}]):
-            self.run_config(base | {"faults": {"churn": churn}})
-            results.append(column_of("run/miners.csv", "reward"))
-        self.assertEqual(*results)
-
     def test_a_comparison_of_subnets_shows_the_pay(self):
         miners = [{"count": 8}, {"count": 2, "behavior": "free_rider"}]
         for behavior in ("honest", "lazy"):
@@ -174,6 +116,15 @@ class Decisions(InFolder):
         summary = json.loads(Path("out/summary.json").read_text())
         self.assertFalse(summary["monotonic"])
         self.assertNotIn("better values", Path("out/findings.json").read_text())
+
+    def test_a_comparison_prints_its_answer_with_clear_names(self):
+        for latency in (1, 2):
+            self.run_config(TIMING | {"miners": [{"name": "near"}, {"name": "far", "latency": f"{latency} s"}]})
+            Path("run").rename(f"run{latency}")
+        done = self.command("report", "run1", "run2")
+        self.assertEqual(done.stdout, "comparison.html\n")
+        self.assertIn("Lowest simulated time: `far latency 1 s`", done.stderr)
+        self.assertRegex(done.stderr, "far latency 2 s .* run2\n")
 
 
 if __name__ == "__main__":

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Destroyed work, the page's lanes and the trace show what the miners did. Usage: pictures_test.py PROGRAM"""
+"""Destroyed work, the page's lanes and the trace show what the miners did. Usage: lanes_and_traces_test.py PROGRAM"""
 
 import json
 import re

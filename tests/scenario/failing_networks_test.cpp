@@ -11,7 +11,7 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-namespace stakemine::test::judgement_test {
+namespace stakemine::test::failing_networks_test {
 namespace {
 
 using nlohmann::json;
@@ -212,4 +212,4 @@ TEST_F(Judged, TheAdviceOfASweepChangesTheDefaultsThatDependOnItsAxis) {
 }
 
 }  // namespace
-}  // namespace stakemine::test::judgement_test
+}  // namespace stakemine::test::failing_networks_test

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The protocol on real threads, and the features that asynchronous mode shares. Usage: threads_test.py PROGRAM"""
+"""The protocol on real threads. Usage: real_threads_test.py PROGRAM"""
 
 import json
 import re
@@ -10,17 +10,11 @@ import tempfile
 import unittest
 from pathlib import Path
 
+from small_training import BASE, TASK, VOTES, asynchronous, column
 from stored_run import read_table, run_tables
 
 PROGRAM = str(Path(sys.argv.pop(1)).resolve())
-TASK = {"type": "learning", "data": {"type": "make_classification", "n_samples": 400}}
-BASE = {"seed": 1, "rounds": 12, "task": TASK, "miners": [{"count": 6}]}
-VOTES = {"validators": [{"count": 4}], "consensus": "quorum"}
 FAULTS = {"loss": {"rate": 0.1}, "duplicates": {"rate": 0.3}}
-
-
-def asynchronous(more=None, **options):
-    return {"protocol": {"mode": "asynchronous", "asynchronous": options, **(more or {})}}
 
 
 def command(name, config, file, *flags):
@@ -41,10 +35,6 @@ def said(*words, status=0):
 
 def on_threads(config, delay_scale):
     return run_tables(PROGRAM, config | {"runtime": {"clock": "wall", "delay_scale": delay_scale, "threads": 2}}, [])
-
-
-def column(table, name):
-    return [row[name] for row in table]
 
 
 class RealThreads(unittest.TestCase):
@@ -195,40 +185,6 @@ class RealThreads(unittest.TestCase):
             flags = ("--nodes", "6", "--threads", "1,2", "--repetitions", "1", "--clock", clock)
             single, two = read_table(command("scale", BASE, "times.csv", *flags))
             self.assertAlmostEqual(float(two["thread_speed_up"]), float(single["wall_s"]) / float(two["wall_s"]))
-
-
-class Asynchronous(unittest.TestCase):
-    def test_an_old_update_is_late(self):
-        tables = run_tables(PROGRAM, BASE | asynchronous(max_staleness=2))
-        self.assertEqual(max(map(int, column(tables["rounds"], "staleness_most"))), 2)
-        self.assertIn("late", column(tables["history"], "outcome"))
-
-    def test_a_vote_takes_four_round_trips(self):
-        rounds = run_tables(PROGRAM, BASE | asynchronous() | VOTES)["rounds"]
-        self.assertAlmostEqual(float(rounds[-1]["duration_s"]), 0.16, places=2)
-
-    def test_copies_outvote_an_attacker(self):
-        miners = {"miners": [{"count": 1, "behavior": "sign_flip"}, {"count": 5}]}
-        history = run_tables(PROGRAM, BASE | miners | asynchronous({"verification": "majority"}))["history"]
-        judged = {(row["miner"] == "0", row["outcome"]) for row in history if row["outcome"] != "not_needed"}
-        self.assertEqual(judged, {(True, "rejected"), (False, "counted")})
-
-    def test_another_miner_gets_overdue_shards(self):
-        config = BASE | {"miners": [{"count": 1, "speed": 1}, {"count": 2}]}
-        for reassign in (0, 1):
-            history = run_tables(PROGRAM, config | asynchronous({"deadline": 0.1, "reassign": reassign}))["history"]
-            self.assertEqual(
-                any(row["first_shard"] == "0" and row["outcome"] == "counted" for row in history), bool(reassign)
-            )
-
-    def test_each_update_costs_the_privacy_of_a_round(self):
-        for noise_by in ("miners", "coordinator"):
-            privacy = {"unit": "miner", "clip": 1, "noise_multiplier": 2, "noise_by": noise_by}
-            config = BASE | {"task": TASK | {"placement": "iid"}, "privacy": privacy}
-            tables = run_tables(PROGRAM, config | asynchronous())
-            counted = [row["miner"] for row in tables["history"] if row["outcome"] == "counted"]
-            rounds = run_tables(PROGRAM, config | {"rounds": max(map(counted.count, counted))})["rounds"]
-            self.assertAlmostEqual(float(tables["rounds"][-1]["epsilon"]), float(rounds[-1]["epsilon"]), delta=0.1)
 
 
 if __name__ == "__main__":

@@ -8,7 +8,7 @@
 
 #include <gtest/gtest.h>
 
-namespace stakemine::engine::punctual_test {
+namespace stakemine::engine::request_deadlines_test {
 namespace {
 
 constexpr Duration kHour = std::chrono::hours{1};
@@ -109,4 +109,4 @@ TEST(PunctualRequest, IsPunctualInATurnThatBeganBeforeIt) {
 }
 
 }  // namespace
-}  // namespace stakemine::engine::punctual_test
+}  // namespace stakemine::engine::request_deadlines_test

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Heartbeats, and the sizes of chunks after failures. Usage: deadlines_test.py PROGRAM"""
+"""Heartbeats, and the sizes of chunks after failures. Usage: heartbeats_test.py PROGRAM"""
 
 import sys
 import unittest

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What privacy and audits mean together with other features. Usage: protected_pairs_test.py PROGRAM"""
+"""What privacy and audits mean together with other features. Usage: privacy_and_audits_test.py PROGRAM"""
 
 import re
 import sys

@@ -18,7 +18,7 @@
 #include <fmt/core.h>
 #include <gmock/gmock.h>
 
-namespace stakemine::experiment::small_network::pairs_test {
+namespace stakemine::experiment::small_network::feature_pairs_test {
 namespace {
 
 // Every comparison with it fails.
@@ -266,4 +266,4 @@ TEST(Pairs, TheManualHasTheTableOfConflicts) {
 }
 
 }  // namespace
-}  // namespace stakemine::experiment::small_network::pairs_test
+}  // namespace stakemine::experiment::small_network::feature_pairs_test
