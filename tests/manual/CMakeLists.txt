@@ -4,7 +4,14 @@ if(STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the prog
   return()
 endif()
 add_test(NAME Manual.Pages COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/pages_test.py)
-add_test(NAME Manual.Tutorials COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/tutorials_test.py $<TARGET_FILE:stakemine>)
+set(python python3)
+set(environment "")
+if(TARGET stakemine_python AND NOT STAKEMINE_COVERAGE)  # Then the examples in Python run too.
+  set(python ${Python_EXECUTABLE})
+  set(environment "PYTHONPATH=$<TARGET_FILE_DIR:stakemine_python>/..")
+endif()
+add_test(NAME Manual.Tutorials COMMAND ${python} -B ${CMAKE_CURRENT_SOURCE_DIR}/tutorials_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Manual.Tutorials PROPERTIES ENVIRONMENT "${environment}")
 # If this fails, run: tools/command_page PROGRAM >docs/reference/commands.md
 add_test(NAME Manual.Commands
   COMMAND sh -c "tools/command_page \"$0\" | diff docs/reference/commands.md -" $<TARGET_FILE:stakemine>

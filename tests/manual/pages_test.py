@@ -5,7 +5,10 @@
 import re
 import tempfile
 import unittest
+from collections import Counter
 from pathlib import Path
+
+from tutorials_test import tutorials
 
 ROOT = Path(__file__).resolve().parents[2]
 FOLDERS = ("configs", "docs", "include", "python", "src", "tests", "tools")
@@ -73,6 +76,19 @@ class Links(unittest.TestCase):
             for file, _ in links(page):
                 top = file.relative_to(ROOT).parts[0]
                 self.assertTrue(top in ("configs", "docs") or top.endswith(".md"), f"{page} links to {file}")
+
+
+class Tutorials(unittest.TestCase):
+    def test_the_readme_lists_each_tutorial_once(self) -> None:
+        self.assertCountEqual(tutorials(), [ROOT / "README.md", *(ROOT / "docs/tutorials").glob("*.md")])
+
+    def test_no_two_commands_write_the_same_result(self) -> None:
+        """This also covers the commands that tutorials_test.py does not run, because they need a compiler."""
+        text = "".join(page.read_text(encoding="utf-8") for page in tutorials())
+        commands = "".join(re.findall(r"```sh\n(.*?)```", text, re.DOTALL))
+        results = Counter(re.findall(r"--out (\S+)", commands))
+        self.assertTrue(results)
+        self.assertEqual([name for name, count in results.items() if count > 1], [])
 
 
 class Readmes(unittest.TestCase):

@@ -1,17 +1,26 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Follows the examples of each page in an empty folder, and compares what the commands print with the page.
+"""Follows the examples of each page, and compares what the commands print with the page.
+
+The README and its tutorials run one after another in one folder, as a new user would follow them. Every other page gets
+an empty folder.
 
 A block after "Save this as `NAME`:" becomes a file. A block of the language `sh` is run if a block `text` follows it
 directly. That block shows what it prints, where a line `…` stands for any number of lines. Real times, numbers of
 threads and the numbers that a stress test measures are ignored. A stress test needs a gap before its verdict, since its
 warnings and the events that it exercised depend on timing.
+
+A block of the language `python` is run under the same condition, if this interpreter has the module stakemine and
+pandas. In a tutorial, a block `sh` that only calls stakemine is run even if it shows no output. The examples that need
+a compiler are run by the tests in tests/own_work.
 """
 
 import argparse
 import difflib
+import importlib.util
 import os
 import re
+import shlex
 import subprocess
 import sys
 import tempfile
@@ -19,10 +28,12 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 FILE = r"Save\sthis\sas\s`(?P<file>[^`]+)`:\n\n```\w+\n(?P<content>.*?)```\n"
-EXAMPLE = r"```sh\n(?P<commands>(?:(?!```).)*)```\n\n```text\n(?P<shown>.*?)```\n"
-STEP = re.compile(f"{FILE}|{EXAMPLE}", re.DOTALL)
+EXAMPLE = r"```(?P<language>sh|python)\n(?P<code>(?:(?!```).)*)```\n\n```text\n(?P<shown>.*?)```\n"
+SILENT_EXAMPLE = r"```sh\n(?P<silent>(?:stakemine [^\n]*\n)+)```\n"
+STEP = re.compile(f"{FILE}|{EXAMPLE}|{SILENT_EXAMPLE}", re.DOTALL)
 REAL_TIME = re.compile(r";\s+took\s.*?\sthreads?\b", re.DOTALL)
 MEASURED = re.compile(r"\d[\d,.]*(?:\s+(?:ns|µs|ms|s|cores?)\b)?")
+LAST_DIGITS = re.compile(r"(?<=\.\d{9})\d+")  # They depend on the math library.
 GAP = "…"
 
 
@@ -32,7 +43,8 @@ class BrokenExample(Exception):
 
 def run(commands: str, folder: Path, program: Path) -> list[str]:
     environment = {**os.environ, "PATH": f"{program.parent}{os.pathsep}{os.environ['PATH']}"}
-    environment |= {"PYTHONPATH": str(ROOT / "docs/examples"), "PYTHONDONTWRITEBYTECODE": "1", "COLUMNS": "80"}
+    modules = os.pathsep.join(filter(None, [str(ROOT / "docs/examples"), os.environ.get("PYTHONPATH")]))
+    environment |= {"PYTHONPATH": modules, "PYTHONDONTWRITEBYTECODE": "1", "COLUMNS": "80"}
     done = subprocess.run(
         ["bash", "-e", "-c", commands],
         cwd=folder,
@@ -84,7 +96,18 @@ def without_measurements(text: str) -> list[str]:
     return MEASURED.sub("#", text).split()
 
 
-def followed(page: str, program: Path) -> tuple[str, bool]:
+def tutorials() -> list[Path]:
+    """Returns the README and its tutorials, in the order in which it lists them."""
+    readme = ROOT / "README.md"
+    section = readme.read_text(encoding="utf-8").partition("\n## Tutorials\n")[2].partition("\n## ")[0]
+    return [readme, *(ROOT / name for name in re.findall(r"\]\((docs/tutorials/[^)#]+)\)", section))]
+
+
+def can_run_python() -> bool:
+    return all(importlib.util.find_spec(name) for name in ("stakemine", "pandas"))
+
+
+def followed(path: Path, folder: Path, program: Path) -> tuple[str, bool]:
     """Returns the page with the blocks that its commands really print, and whether it showed all of them rightly."""
     agreements: list[bool] = []
 
@@ -92,17 +115,43 @@ def followed(page: str, program: Path) -> tuple[str, bool]:
         if step["file"]:
             (folder / step["file"]).write_text(step["content"], encoding="utf-8")
             return step[0]
-        commands, shown = step["commands"], step["shown"]
+        if step["silent"]:
+            if path.parent.name == "tutorials":
+                run(step["silent"], folder, program)
+            return step[0]
+        language, code, shown = step["language"], step["code"], step["shown"]
+        commands = code
+        if language == "python":
+            if not can_run_python():
+                print(f"test skipped - {path.name} - needs the Python modules stakemine and pandas")
+                return step[0]
+            commands = shlex.join([sys.executable, "-c", code])
         real = "".join(f"{line}\n" for line in excerpt(shown.splitlines(), run(commands, folder, program)))
         if "stakemine stress" in commands:
             agreements.append(without_measurements(real) == without_measurements(shown))
         else:
-            agreements.append(real == shown)
-        return f"```sh\n{commands}```\n\n```text\n{real}```\n"
+            agreements.append(LAST_DIGITS.sub("", real) == LAST_DIGITS.sub("", shown))
+        return f"```{language}\n{code}```\n\n```text\n{real}```\n"
 
-    with tempfile.TemporaryDirectory() as name:
-        folder = Path(name).resolve()
-        return STEP.sub(follow, page), all(agreements)
+    return STEP.sub(follow, path.read_text(encoding="utf-8")), all(agreements)
+
+
+def check(path: Path, folder: Path, arguments: argparse.Namespace) -> bool:
+    """Returns whether the page is right, or has been updated."""
+    page = path.read_text(encoding="utf-8")
+    try:
+        real, agrees = followed(path, folder, arguments.program.absolute())
+    except BrokenExample as error:
+        print(f"{path}: {error}")
+        return False
+    if real == page or (agrees and not arguments.update):
+        return True
+    sys.stdout.writelines(difflib.unified_diff(page.splitlines(True), real.splitlines(True), path.name, "printed"))
+    if not arguments.update:
+        print(f"If the program is right, run {__file__} PROGRAM --update, and check the text around the blocks.")
+        return False
+    path.write_text(real, encoding="utf-8")
+    return True
 
 
 def main() -> int:
@@ -111,24 +160,15 @@ def main() -> int:
     parser.add_argument("pages", type=Path, nargs="*", help="default: the README and all pages in docs")
     parser.add_argument("--update", action="store_true", help="rewrite the printed blocks of the pages")
     arguments = parser.parse_intermixed_args()
+    pages = [page.resolve() for page in arguments.pages] or [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]
+    in_one_folder = [page for page in tutorials() if page in pages]
+    groups = [in_one_folder, *([page] for page in pages if page not in in_one_folder)]
     status = 0
-    pages = [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]
-    for path in arguments.pages or pages:
-        page = path.read_text(encoding="utf-8")
-        try:
-            real, agrees = followed(page, arguments.program.absolute())
-        except BrokenExample as error:
-            print(f"{path}: {error}")
-            status = 1
-            continue
-        if real == page or (agrees and not arguments.update):
-            continue
-        sys.stdout.writelines(difflib.unified_diff(page.splitlines(True), real.splitlines(True), path.name, "printed"))
-        if arguments.update:
-            path.write_text(real, encoding="utf-8")
-        else:
-            print(f"If the program is right, run {__file__} PROGRAM --update, and check the text around the blocks.")
-            status = 1
+    for group in groups:
+        with tempfile.TemporaryDirectory() as name:
+            for path in group:
+                if not check(path, Path(name).resolve(), arguments):
+                    status = 1
     return status
 
 
