@@ -29,32 +29,48 @@ namespace {
 
 using ReliefKind = config::Relief::Kind;
 
-constexpr double kHighestRate_bps = 1e15, kHighestSpeed_flops = 1e18, kShortestTime_s = 1e-9;
+// The furthest targets of a relief.
+constexpr double kHighestRate_bps = 1e15;
+constexpr double kHighestSpeed_flops = 1e18;
+constexpr double kShortestTime_s = 1e-9;
 
-// The number of a field; for a distribution, the median of a sample with three digits.
+// Returns the median of a sample, with three digits. \param by_stake turns each drawn stake into a value; may be null.
+double median_of_draws(const config::Quantity& quantity, const config::ByStake::Options* by_stake) {
+  constexpr std::uint64_t kDraws = 255;
+  const auto distribution = quantity.make();
+  const std::uint64_t length = distribution->length().value_or(kDraws);
+  const std::uint64_t draws = std::min(length, kDraws);
+  std::vector<double> sample;
+  for (std::uint64_t draw = 0; draw < draws; ++draw) {
+    KeyedRandom random{0, Purpose::bootstrap, draw};
+    const std::uint64_t index = draw * length / draws;  // The draws are spread evenly over a list.
+    double drawn = distribution->sample(index, random);
+    if (by_stake != nullptr) drawn = config::ByStake{*by_stake}.sample_at(drawn, random);
+    sample.push_back(drawn);
+  }
+  if (sample.empty()) return 0;
+  const std::string digits = fmt::format("{:.3g}", statistics::median(sample));
+  return std::strtod(digits.c_str(), nullptr);
+}
+
+// Returns the number of a field, or the median of its distribution.
 // \param stake of the group to which the field belongs, for values that follow it; absent: one token.
 double typical_value(const config::Value& value, const config::FieldOptions& options,
                      const std::optional<config::Quantity>& stake, const config::UnlistedChoices& unlisted) {
-  constexpr std::uint64_t kDraws = 255;
   config::Reader reader{"", ""};
   reader.unlisted = unlisted;
   config::Quantity quantity;
   config::Codec<config::Quantity>::read(quantity, value, options, reader);
   reader.throw_if_errors();
+
   if (quantity.is_constant()) return quantity.constant();
   const auto* const by_stake = config::ByStake::options_of(quantity);
-  if (by_stake != nullptr && !stake) return by_stake->value / std::pow(by_stake->at_stake, by_stake->exponent);
-  const auto distribution = (by_stake != nullptr ? *stake : quantity).make();
-  const std::uint64_t length = distribution->length().value_or(kDraws), draws = std::min(length, kDraws);
-  std::vector<double> sample;
-  for (std::uint64_t draw = 0; draw < draws; ++draw) {
-    KeyedRandom random{0, Purpose::bootstrap, draw};
-    sample.push_back(distribution->sample(draw * length / draws, random));
-    if (by_stake != nullptr) sample.back() = config::ByStake{*by_stake}.sample_at(sample.back(), random);
-  }
-  return sample.empty() ? 0 : std::strtod(fmt::format("{:.3g}", statistics::median(sample)).c_str(), nullptr);
+  if (by_stake == nullptr) return median_of_draws(quantity, nullptr);
+  if (stake) return median_of_draws(*stake, by_stake);
+  return by_stake->value / std::pow(by_stake->at_stake, by_stake->exponent);  // for one token
 }
 
+// Returns the median of a matrix between regions that is read from a file.
 double median_of_matrix(const config::Value& value, const config::FieldOptions& options) {
   config::Reader reader{"", ""};
   network::RegionMatrix matrix;
@@ -63,6 +79,7 @@ double median_of_matrix(const config::Value& value, const config::FieldOptions& 
   return matrix.file ? matrix.file->median() : 0;
 }
 
+// Returns the value that a relief of the kind `becomes` gives to its field.
 config::Value switched_value(const config::Relief& relief) {
   return config::Override::parse(fmt::format("/field={}", relief.value)).value;
 }
@@ -71,22 +88,26 @@ bool is_switched_already(const config::Value& value, const config::Relief& relie
   const config::Value wanted = switched_value(relief);
   if (wanted.is_bool()) return value.is_bool() && value.boolean() == wanted.boolean();
   if (wanted.is_number()) return value.is_number() && value.number() == wanted.number();
-  const config::Value& name = value.find("type") != nullptr ? *value.find("type") : value;
+  // The field chooses a member of a family: by its name alone, or by an object with a "type".
+  const config::Value* const type = value.find("type");
+  const config::Value& name = type != nullptr ? *type : value;
   return name.is_string() && name.string() == relief.value;
 }
 
 // Returns the largest value that at least half of the miners reach.
 double upper_median(const std::map<double, double>& miners_by_value) {
-  double rest = 0;
-  for (const auto& [value, miners] : miners_by_value) rest += miners / 2;
+  double half = 0;
+  for (const auto& [value, miners] : miners_by_value) half += miners / 2;
+  // Pass the miners from the lowest value on, until more than half of them have been passed.
+  double left_to_pass = half;
   for (const auto& [value, miners] : miners_by_value) {
-    rest -= miners;
-    if (rest < 0) return value;
+    left_to_pass -= miners;
+    if (left_to_pass < 0) return value;
   }
   return 0;
 }
 
-// Visits a resolved config beside its descriptions.
+// Visits a resolved config beside its descriptions, and collects the changes that the reliefs of its fields name.
 class ReliefFinder {
  public:
   /// \param all gets the result of peers_of(), unless it is null.
@@ -94,41 +115,47 @@ class ReliefFinder {
       : miners_(static_cast<double>(config.miner_count())), all_(all) {
     if (!config.task.make()->miners_hold_data()) config.allocation = config.allocation_or_default();
     state_bounds_of_topology(config);
-    // There may be a million groups, so only one at a time becomes a document.
-    const std::vector<experiment::MinerGroup> groups = std::exchange(config.miners, {});
+    // Visit the groups of miners apart from the rest. There may be a million, so only one at a time becomes a document.
+    std::vector<experiment::MinerGroup> groups;
+    groups.swap(config.miners);
     visit_struct(config);
     find_fields_by_stake(groups);
     for (std::size_t index = 0; index < groups.size(); ++index) {
+      const experiment::MinerGroup& group = groups[index];
       path_ = {"miners", std::to_string(index)};
-      weight_ = static_cast<double>(groups[index].nodes());
+      weight_ = static_cast<double>(group.nodes());
       list_weight_ = miners_;
-      stake_ = groups[index].stake.value_or(1);
-      const auto* const speed = config::ByStake::options_of(groups[index].speed);
-      if (speed != nullptr && speed->sigma > 0 && config.allocation) scattered_.insert({path_[0], path_[1], "speed"});
-      if (groups[index].nodes() > 0) visit_struct(groups[index]);
+      stake_ = group.stake.value_or(1);
+      const auto* const speed_by_stake = config::ByStake::options_of(group.speed);
+      const bool has_scattered_speed = speed_by_stake != nullptr && speed_by_stake->sigma > 0;
+      if (has_scattered_speed && config.allocation) scattered_.insert({path_[0], path_[1], "speed"});
+      if (group.nodes() > 0) visit_struct(group);
     }
   }
 
+  // Returns all changes. Those of the kind `catches_up` get their targets here, because these depend on all groups.
   Change take_reliefs() {
-    std::map<const config::FieldOptions*, double> typical;
-    for (const auto& [field, miners] : miners_by_value_) typical[field] = upper_median(miners);
-    for (FieldChange& peer : peers_) {
-      peer.target = std::max(peer.current, typical[peer.field]);
+    std::map<const config::FieldOptions*, double> median_by_field;
+    for (const auto& [field, miners] : miners_by_value_) median_by_field[field] = upper_median(miners);
+    for (FieldChange& peer : catching_up_) {
+      peer.target = std::max(peer.current, median_by_field[peer.field]);
+      const bool replaces_distribution = peer.is_drawn && !peer.keeps_shape;
       if (peer.current == peer.target && scattered_.contains(peer.path)) {
-        // Such a miner is slow for its stake, so equal machines would not help it.
+        // Remove the scatter of the speeds. A miner here is slow for its stake, so equal machines would not help it.
         static const config::FieldOptions kScatter{.relief = config::becomes("0", "slow miners")};
         peer.path.emplace_back("sigma");
         found_.push_back({.path = peer.path, .field = &kScatter});
-      } else if ((peer.is_drawn && !peer.keeps_shape) || peer.current < peer.target) {
+      } else if (replaces_distribution || peer.current < peer.target) {
         found_.push_back(std::move(peer));
       }
     }
     return std::move(found_);
   }
 
+  // Returns the speeds of all groups, each with a round target of at most `factor` times its value.
   Change take_speeds(double factor) {
     Change speeds;
-    for (FieldChange& peer : peers_) {
+    for (FieldChange& peer : catching_up_) {
       if (peer.field->dimension != config::Dimension::speed || peer.current <= 0) continue;
       peer.target = round_number(step_at_most(factor * peer.current));
       speeds.push_back(std::move(peer));
@@ -139,7 +166,7 @@ class ReliefFinder {
   Change take_multipliers() { return std::move(multipliers_); }
 
  private:
-  // If a field follows stake in all groups, these are compared by their values for one token.
+  // Notes the fields that follow stake in all groups. The groups are then compared by their values for one token.
   void find_fields_by_stake(std::span<const experiment::MinerGroup> groups) {
     const auto add_if_all = [&](const char* key, auto field) {
       const auto follows_stake = [&](const experiment::MinerGroup& group) {
@@ -154,6 +181,7 @@ class ReliefFinder {
     add_if_all("download", &experiment::MinerGroup::download);
   }
 
+  // Writes a struct as a document, and visits that.
   template <class Struct>
   void visit_struct(const Struct& object) {
     unlisted_ = config::unlisted_choices(Struct::description(), &object);
@@ -163,61 +191,47 @@ class ReliefFinder {
   }
 
   void visit_object(const config::ObjectDescription& description, const config::Value& object) {
-    if (const config::FamilyBase* family = description.inline_choice().family) visit_member(*family, object);
+    const config::FamilyBase* const family = description.inline_choice().family;
+    if (family != nullptr) visit_member(*family, object);
     for (const auto& field : description.fields()) {
-      const config::Value* value = object.find(field->name());
+      const config::Value* const value = object.find(field->name());
+      const ReliefKind kind = field->options().relief.kind;
       path_.push_back(field->name());
-      if (field->options().relief.kind == ReliefKind::multiplies) {
-        double parts = 1;
-        if (value != nullptr) parts = value->is_number() ? value->number() : miners_;  // or "per_miner"
-        multipliers_.push_back({.path = path_, .field = &field->options(), .current = parts, .target = parts});
-      } else if (value != nullptr && field->options().relief.kind != ReliefKind::balances) {
+      if (kind == ReliefKind::multiplies) {
+        add_multiplier(field->options(), value);
+      } else if (value != nullptr && kind != ReliefKind::balances) {
         visit_field(*field, *value);
       }
       path_.pop_back();
     }
   }
 
+  // Visits the options of the member that an object chooses: one of the family's, or else one of the user's.
   void visit_member(const config::FamilyBase& family, const config::Value& object) {
-    const config::Value* type = object.find("type");
-    const std::size_t index = type != nullptr ? family.index_of(type->string()) : family.size();
+    const config::Value* const type = object.find("type");
+    if (type == nullptr) return;
+    const std::size_t index = family.index_of(type->string());
     if (index < family.size()) {
       visit_object(*family.info(index).options, object);
       return;
     }
-    if (const auto* const own =
-            type != nullptr ? config::find_unlisted(unlisted_, "", family, type->string()) : nullptr)
-      visit_object(*own->member->options, object);
+    const auto* const unlisted = config::find_unlisted(unlisted_, "", family, type->string());
+    if (unlisted != nullptr) visit_object(*unlisted->member->options, object);
   }
 
+  // Adds the change that the relief of a field names. A field without a relief may have fields inside it.
   void visit_field(const config::Field& field, const config::Value& value) {
     const config::FieldOptions& options = field.options();
     const ReliefKind kind = options.relief.kind;
     if (kind == ReliefKind::none || value.is_null()) return;
     if (kind == ReliefKind::loses_element) {
-      const auto list = std::make_shared<const config::Value>(value);
-      for (std::size_t index = 0; index < value.array().size(); ++index)
-        found_.push_back({.path = path_, .field = &options, .list = list, .element = index});
+      add_removals(options, value);
     } else if (value.is_array()) {
-      const double weight = std::exchange(weight_, 1);
-      const double list_weight = std::exchange(list_weight_, static_cast<double>(value.array().size()));
-      for (std::size_t index = 0; index < value.array().size(); ++index) {
-        path_.push_back(std::to_string(index));
-        visit_field(field, value.array()[index]);
-        path_.pop_back();
-      }
-      weight_ = weight;
-      list_weight_ = list_weight;
+      visit_list(field, value.array());
     } else if (kind == ReliefKind::becomes) {
-      const bool is_on = !is_switched_already(value, options.relief);
-      if (is_on) found_.push_back({.path = path_, .field = &options});
-      const double state = is_on ? 1 : 0;
-      add_peer({.path = path_, .field = &options, .current = value.is_number() ? value.number() : state});
+      add_switch(options, value);
     } else if (kind != ReliefKind::unstated) {
-      const bool is_table = value.is_object() && field.nested() == &network::MatrixFile::description();
-      const auto stake = by_stake_.contains(path_.back()) ? std::nullopt : std::optional{stake_};
-      add_number(options, value,
-                 is_table ? median_of_matrix(value, options) : typical_value(value, options, stake, unlisted_));
+      add_number(options, value, number_of_field(field, value));
     } else if (field.nested() != nullptr) {
       visit_object(*field.nested(), value);
     } else if (field.family() != nullptr) {
@@ -225,31 +239,90 @@ class ReliefFinder {
     }
   }
 
+  // Visits the elements of a list, each with a weight of 1.
+  void visit_list(const config::Field& field, const config::Value::Array& elements) {
+    const double outer_weight = weight_;
+    const double outer_list_weight = list_weight_;
+    weight_ = 1;
+    list_weight_ = static_cast<double>(elements.size());
+    for (std::size_t index = 0; index < elements.size(); ++index) {
+      path_.push_back(std::to_string(index));
+      visit_field(field, elements[index]);
+      path_.pop_back();
+    }
+    weight_ = outer_weight;
+    list_weight_ = outer_list_weight;
+  }
+
+  // Returns FieldChange::current for the field at the present path.
+  [[nodiscard]] double number_of_field(const config::Field& field, const config::Value& value) const {
+    const bool is_matrix_file = value.is_object() && field.nested() == &network::MatrixFile::description();
+    if (is_matrix_file) return median_of_matrix(value, field.options());
+    const bool is_for_one_token = by_stake_.contains(path_.back());
+    const auto stake = is_for_one_token ? std::nullopt : std::optional{stake_};
+    return typical_value(value, field.options(), stake, unlisted_);
+  }
+
+  // \param value is null if the config leaves the field out.
+  void add_multiplier(const config::FieldOptions& options, const config::Value* value) {
+    double parts = 1;
+    if (value != nullptr) parts = value->is_number() ? value->number() : miners_;  // The only word is "per_miner".
+    multipliers_.push_back({.path = path_, .field = &options, .current = parts, .target = parts});
+  }
+
+  // Adds a change for each element of a list, which removes that element.
+  void add_removals(const config::FieldOptions& options, const config::Value& value) {
+    const auto list = std::make_shared<const config::Value>(value);
+    for (std::size_t index = 0; index < value.array().size(); ++index)
+      found_.push_back({.path = path_, .field = &options, .list = list, .element = index});
+  }
+
+  // Adds the change that switches an option off, if it is on. The field is a peer in either case.
+  void add_switch(const config::FieldOptions& options, const config::Value& value) {
+    const bool is_on = !is_switched_already(value, options.relief);
+    if (is_on) found_.push_back({.path = path_, .field = &options});
+    double current = is_on ? 1 : 0;
+    if (value.is_number()) current = value.number();
+    add_peer({.path = path_, .field = &options, .current = current});
+  }
+
+  // Returns the furthest target of a number. A time limit keeps its value.
+  [[nodiscard]] double furthest_target(const FieldChange& changed) const {
+    const config::FieldOptions& options = *changed.field;
+    if (changed.kind() == ReliefKind::one_per_miner) return std::max(changed.current, miners_);
+    if (changed.kind() == ReliefKind::falls) {
+      const double shortest = changed.is_drawn ? kShortestTime_s : std::min(changed.current, kShortestTime_s);
+      return std::max(options.range.minimum, shortest);
+    }
+    if (changed.kind() == ReliefKind::rises) {
+      const double highest = options.dimension == config::Dimension::speed ? kHighestSpeed_flops : kHighestRate_bps;
+      return std::max(changed.current, highest);
+    }
+    return changed.current;
+  }
+
+  // Adds the change of a number or of a distribution.
   void add_number(const config::FieldOptions& options, const config::Value& value, double current) {
     FieldChange changed{
         .path = path_, .field = &options, .current = current, .target = current, .is_drawn = value.is_object()};
-    if (const config::Value* const type = value.is_object() ? value.find("type") : nullptr;
-        type != nullptr && current > 0) {
+    const config::Value* const type = changed.is_drawn ? value.find("type") : nullptr;
+    if (type != nullptr && current > 0) {
       changed.distribution = std::make_shared<const config::Value>(value);
-      changed.keeps_shape = type->string() == "by_stake";  // One value for all would slow the largest stakes down.
+      // Keep the shape of values that follow stake. One value for all would slow the largest stakes down.
+      changed.keeps_shape = type->string() == "by_stake";
     }
-    const ReliefKind kind = options.relief.kind;
-    if (kind == ReliefKind::catches_up) {
+
+    // Leave the target of a field that catches up to take_reliefs().
+    if (changed.kind() == ReliefKind::catches_up) {
       add_peer(changed);
       miners_by_value_[&options][current] += weight_;
-      peers_.push_back(std::move(changed));
+      catching_up_.push_back(std::move(changed));
       return;
     }
-    if (kind == ReliefKind::one_per_miner) changed.target = std::max(current, miners_);
-    if (kind == ReliefKind::falls)
-      changed.target =
-          std::max(options.range.minimum, changed.is_drawn ? kShortestTime_s : std::min(current, kShortestTime_s));
-    if (kind == ReliefKind::rises)
-      changed.target =
-          std::max(current, options.dimension == config::Dimension::speed ? kHighestSpeed_flops : kHighestRate_bps);
+    changed.target = furthest_target(changed);
     add_peer(changed);
-    if (changed.target != current || changed.is_drawn || kind == ReliefKind::shortens)
-      found_.push_back(std::move(changed));
+    const bool may_gain = changed.target != current || changed.is_drawn || changed.kind() == ReliefKind::shortens;
+    if (may_gain) found_.push_back(std::move(changed));
   }
 
   void add_peer(const FieldChange& changed) {
@@ -258,41 +331,56 @@ class ReliefFinder {
 
   double miners_;
   std::vector<Peer>* all_;
-  double weight_ = 1, list_weight_ = 0;  // as in Peer, for the present path
+  double weight_ = 1;       // as in Peer, for the present path
+  double list_weight_ = 0;  // likewise
   std::vector<std::string> path_;
   config::UnlistedChoices unlisted_;              // of the present struct
   config::Quantity stake_;                        // of the present group
   std::set<std::vector<std::string>> scattered_;  // the paths of speeds that follow stake only roughly
   std::set<std::string> by_stake_;                // the keys that follow stake in all groups
-  Change found_, multipliers_;
-  std::map<const config::FieldOptions*, std::map<double, double>> miners_by_value_;  // of the peers
-  Change peers_;  // their targets depend on the other groups
+  Change found_;
+  Change multipliers_;
+  Change catching_up_;  // the fields whose targets depend on the other groups
+  std::map<const config::FieldOptions*, std::map<double, double>> miners_by_value_;  // of those fields
 };
 
+// Returns the new value of a switch, a count or a quantity, as `--set` takes it.
 config::Value target_value(const FieldChange& changed) {
-  if (changed.kind() == ReliefKind::becomes)
-    return changed.target > 0 ? config::Value{changed.target} : switched_value(changed.field->relief);
+  if (changed.kind() == ReliefKind::becomes) {
+    // Write the number that a switch has as its target, or else the value of its relief.
+    if (changed.target > 0) return config::Value{changed.target};
+    return switched_value(changed.field->relief);
+  }
   if (changed.field->dimension == config::Dimension::none) return static_cast<std::uint64_t>(changed.target);
   return quantity_word(changed.target, changed.field->dimension);
 }
 
+// Returns the list of `first` without all elements that `fields` remove from it.
 config::Override without_elements(const FieldChange& first, std::span<const FieldChange> fields) {
+  const config::Value::Array& elements = first.list->array();
   config::Value::Array rest;
-  for (std::size_t index = 0; index < first.list->array().size(); ++index) {
-    const auto removes_it = [&](const FieldChange& one) { return one.list == first.list && one.element == index; };
-    if (std::ranges::none_of(fields, removes_it)) rest.push_back(first.list->array()[index]);
+  for (std::size_t index = 0; index < elements.size(); ++index) {
+    const auto removes_it = [&](const FieldChange& field) {
+      return field.list == first.list && field.element == index;
+    };
+    if (std::ranges::none_of(fields, removes_it)) rest.push_back(elements[index]);
   }
   return {first.path, std::move(rest)};
 }
 
+// Says whether the change of a field needs a purchase, or only another design.
 AdviceKind kind_of_field(const FieldChange& changed) {
   using enum AdviceKind;
   const std::string& section = changed.path.front();
   switch (changed.kind()) {
-    case ReliefKind::becomes:
-      return section == "miners" || section == "faults" ? purchase : design;
-    case ReliefKind::falls:
-      return section == "protocol" && changed.limit() != name_of(Limit::messages) ? design : purchase;
+    case ReliefKind::becomes: {
+      const bool is_property_of_machines = section == "miners" || section == "faults";
+      return is_property_of_machines ? purchase : design;
+    }
+    case ReliefKind::falls: {
+      const bool is_setting_of_protocol = section == "protocol" && changed.limit() != name_of(Limit::messages);
+      return is_setting_of_protocol ? design : purchase;
+    }
     case ReliefKind::rises:  // A size, such as that of a window, is only a setting.
       return changed.field->dimension == config::Dimension::size ? design : purchase;
     case ReliefKind::loses_element:
@@ -307,7 +395,7 @@ AdviceKind kind_of_field(const FieldChange& changed) {
 
 std::vector<Peer> peers_of(const experiment::ExperimentConfig& config) {
   std::vector<Peer> peers;
-  const ReliefFinder finder{config, &peers};
+  const ReliefFinder finder{config, &peers};  // The constructor fills the list.
   return peers;
 }
 
@@ -318,16 +406,20 @@ AdviceKind advice_kind_of(std::span<const FieldChange> fields) {
 }
 
 Change within_factor(Change fields, double factor) {
-  // A product has a rounding error, which would show in the advice.
-  const auto tidy = [](const FieldChange& one, double value) {
-    const config::Dimension dimension = one.field->dimension;
-    return config::parse_quantity(config::format_rounded_quantity(value, dimension), dimension).value_or(value);
+  // Rounds a target as it is printed. A product has a rounding error, which would show in the advice.
+  const auto rounded = [](const FieldChange& changed, double value) {
+    const config::Dimension dimension = changed.field->dimension;
+    const std::string text = config::format_rounded_quantity(value, dimension);
+    return config::parse_quantity(text, dimension).value_or(value);
   };
-  for (FieldChange& one : fields) {
-    one.keeps_shape = one.distribution != nullptr;
-    if (one.current <= 0 || one.kind() == ReliefKind::becomes || kind_of_field(one) != AdviceKind::purchase) continue;
-    if (one.target > one.current * factor) one.target = tidy(one, one.current * factor);
-    if (one.target < one.current / factor) one.target = tidy(one, one.current / factor);
+  for (FieldChange& changed : fields) {
+    changed.keeps_shape = changed.distribution != nullptr;
+    if (changed.current <= 0 || changed.kind() == ReliefKind::becomes) continue;
+    if (kind_of_field(changed) != AdviceKind::purchase) continue;
+    const double highest = changed.current * factor;
+    const double lowest = changed.current / factor;
+    if (changed.target > highest) changed.target = rounded(changed, highest);
+    if (changed.target < lowest) changed.target = rounded(changed, lowest);
   }
   return fields;
 }
@@ -353,13 +445,15 @@ Change of_limit(std::span<const FieldChange> fields, std::string_view limit) {
 
 double round_number(int step) {
   constexpr std::array kDigits{"1", "1.25", "1.6", "2", "2.5", "3.2", "4", "5", "6.4", "8"};
-  const int place = (step % 10 + 10) % 10;
-  // A number that is read from its digits is also written with them.
-  return std::strtod(fmt::format("{}e{}", kDigits.at(static_cast<std::size_t>(place)), (step - place) / 10).c_str(),
-                     nullptr);
+  const int index = (step % 10 + 10) % 10;  // from 0 to 9, also for a negative step
+  const int exponent = (step - index) / 10;
+  // Read the number from its digits, so that it is also written with them.
+  const std::string text = fmt::format("{}e{}", kDigits.at(static_cast<std::size_t>(index)), exponent);
+  return std::strtod(text.c_str(), nullptr);
 }
 
 int step_at_most(double value) {
+  // Start above the answer and go down, because the round numbers are only near the powers of 10^0.1.
   int step = static_cast<int>(std::floor(10 * std::log10(value))) + 2;
   while (round_number(step) > value) --step;
   return step;
@@ -368,24 +462,32 @@ int step_at_most(double value) {
 Change moderated(Change fields, double factor) {
   for (FieldChange& changed : fields) {
     if (changed.current <= 0 || changed.field->dimension == config::Dimension::none) continue;
+    // Round the new target of a falling number down.
     if (changed.target < changed.current) {
-      changed.target = std::max(changed.target, round_number(step_at_most(changed.current / factor)));
-    } else if (const double wanted = changed.current * factor;
-               wanted < changed.target && changed.kind() != ReliefKind::shortens) {
-      const int step = step_at_most(wanted);
-      changed.target = std::min(changed.target, round_number(round_number(step) < wanted ? step + 1 : step));
+      const double rounded_down = round_number(step_at_most(changed.current / factor));
+      changed.target = std::max(changed.target, rounded_down);
+      continue;
+    }
+    // Round that of a rising number up.
+    const double wanted = changed.current * factor;
+    if (wanted < changed.target && changed.kind() != ReliefKind::shortens) {
+      int step = step_at_most(wanted);
+      if (round_number(step) < wanted) ++step;
+      changed.target = std::min(changed.target, round_number(step));
     }
   }
   return fields;
 }
 
 bool is_time_limit(const FieldChange& field) {
-  return field.kind() == ReliefKind::shortens ||
-         (field.field->dimension == config::Dimension::duration && is_time_limit_field("/" + field.path.back()));
+  if (field.kind() == ReliefKind::shortens) return true;
+  const bool is_duration = field.field->dimension == config::Dimension::duration;
+  return is_duration && is_time_limit_field("/" + field.path.back());
 }
 
 bool changes_design(const Change& change) {
-  return std::ranges::any_of(change, [](const FieldChange& one) { return kind_of_field(one) == AdviceKind::design; });
+  const auto is_of_design = [](const FieldChange& field) { return kind_of_field(field) == AdviceKind::design; };
+  return std::ranges::any_of(change, is_of_design);
 }
 
 bool is_legal(const experiment::ExperimentConfig& config, const Change& change) try {
@@ -398,15 +500,20 @@ bool is_legal(const experiment::ExperimentConfig& config, const Change& change) 
 
 std::vector<config::Override> overrides_of(std::span<const FieldChange> fields) {
   std::vector<config::Override> overrides;
-  std::vector<const config::Value*> lists;
+  std::vector<const config::Value*> written_lists;
   for (const FieldChange& changed : fields) {
-    if (!changed.set.empty() || changed.keeps_shape) {
-      const auto set = changed.keeps_shape ? scaled_distribution(changed) : changed.set;
-      overrides.insert(overrides.end(), set.begin(), set.end());
+    if (changed.keeps_shape) {
+      const std::vector<config::Override> scaled = scaled_distribution(changed);
+      overrides.insert(overrides.end(), scaled.begin(), scaled.end());
+    } else if (!changed.set.empty()) {
+      overrides.insert(overrides.end(), changed.set.begin(), changed.set.end());
     } else if (changed.list == nullptr) {
       overrides.push_back({changed.path, target_value(changed)});
-    } else if (std::ranges::find(lists, changed.list.get()) == lists.end()) {
-      lists.push_back(changed.list.get());
+    } else {
+      // Write a list only once, without all the elements that are removed from it.
+      const bool is_written = std::ranges::count(written_lists, changed.list.get()) > 0;
+      if (is_written) continue;
+      written_lists.push_back(changed.list.get());
       overrides.push_back(without_elements(changed, fields));
     }
   }
@@ -417,7 +524,7 @@ Change change_of_overrides(const std::vector<config::Override>& set) {
   static const config::FieldOptions kAnyField;
   Change change;
   change.reserve(set.size());
-  for (const config::Override& one : set) change.push_back({.path = one.path, .field = &kAnyField, .set = {one}});
+  for (const config::Override& entry : set) change.push_back({.path = entry.path, .field = &kAnyField, .set = {entry}});
   return change;
 }
 

@@ -25,8 +25,8 @@ inline constexpr double kLargestPurchase = 10;  ///< times the written value
 struct FieldChange {
   std::vector<std::string> path;
   const config::FieldOptions* field = nullptr;
-  /// For a number: its value (the median, if it is drawn), and the value that replaces it.
-  double current = 0, target = 0;
+  double current = 0;  ///< for a number: its value, or the median if it is drawn
+  double target = 0;   ///< the value that replaces it
   bool is_drawn = false;
   /// For an element that is removed: its list and its index.
   std::shared_ptr<const config::Value> list = nullptr;
@@ -34,7 +34,7 @@ struct FieldChange {
   std::shared_ptr<const config::Value> distribution = nullptr;  ///< of a drawn number
   bool keeps_shape = false;             ///< whether that distribution is multiplied, and not replaced by the target
   std::vector<config::Override> set{};  ///< if there are any, these values are the change, and belong together
-  std::string_view caution{};           ///< what it costs, besides that which its relief says
+  std::string_view caution{};           ///< a drawback, besides that which its relief names
 
   [[nodiscard]] config::Relief::Kind kind() const { return field->relief.kind; }
   [[nodiscard]] std::string_view limit() const { return field->relief.limit; }
@@ -59,6 +59,7 @@ struct Peer {
 /// The numbers of parts that multiply a limit, such as servers, also where the config leaves them out. They are not
 /// among the other changes, and their targets equal their values.
 [[nodiscard]] Change multipliers_of(const experiment::ExperimentConfig& config);
+/// Returns those of the fields that belong to this limit.
 [[nodiscard]] Change of_limit(std::span<const FieldChange> fields, std::string_view limit);
 
 /// Returns the most demanding kind of advice among the fields of a change. A change of a number counts as a purchase

@@ -20,12 +20,13 @@ namespace {
 // Returns a round number near nodes^power. In a tree of two levels, the square root gives every parent equally many
 // children.
 std::uint64_t near_power_of_nodes(const Draft& draft, double power) {
-  const double value = std::pow(static_cast<double>(draft.written().miner_count()), power);
-  return static_cast<std::uint64_t>(std::round(round_number(step_at_most(1.1 * value))));
+  constexpr double kAllowedExcess = 1.1;
+  const double exact = std::pow(static_cast<double>(draft.written().miner_count()), power);
+  const double rounded = round_number(step_at_most(kAllowedExcess * exact));
+  return static_cast<std::uint64_t>(std::round(rounded));
 }
 
-// Returns the change to another exchange. The keys of the written one would be illegal there, except that all direct
-// exchanges have a handshake. \param flag is a key that the new exchange turns on, if it is not empty.
+// Returns the change to another exchange. \param flag is a key that the new exchange turns on, if it is not empty.
 Change other_exchange(const Draft& draft, const config::FieldOptions& field, std::string_view type,
                       const std::string& flag = {}) {
   const protocol::ExchangeConfig& exchange = draft.written().exchange;
@@ -34,56 +35,82 @@ Change other_exchange(const Draft& draft, const config::FieldOptions& field, std
   description.write(&exchange, builder);
   const config::Value written = builder.take();
   const auto is_on = [&](std::string_view key) {
-    return written.find(key) != nullptr && written.find(key)->is_bool() && written.find(key)->boolean();
+    const config::Value* const value = written.find(key);
+    return value != nullptr && value->is_bool() && value->boolean();
   };
+
+  // Set the type and the flag.
   Change change = set_field<std::string_view>(field, "/exchange/type", exchange.pattern.name(), type);
   const bool has_other_type = !change.empty();
   if (!flag.empty() && !is_on(flag)) change = change + set_fields(field, {{"/exchange/" + flag, true}});
+
+  // Remove the keys of the written type, which would be illegal with another. If the type stays, remove its other
+  // flags.
   for (const config::Entry& entry : written.object()) {
-    const bool stays = entry.key == "type" || entry.key == flag || description.find(entry.key) != nullptr ||
-                       (entry.key == "handshake" && type.starts_with("all_"));
-    if (!stays && (has_other_type || is_on(entry.key)))
+    const bool is_set_above = entry.key == "type" || entry.key == flag;
+    const bool is_of_all_exchanges = description.find(entry.key) != nullptr;
+    const bool is_of_direct_exchanges = entry.key == "handshake" && type.starts_with("all_");
+    if (is_set_above || is_of_all_exchanges || is_of_direct_exchanges) continue;
+    if (has_other_type || is_on(entry.key))
       change = change + set_fields(field, {{"/exchange/" + entry.key, config::Value{}}});
   }
   return change;
 }
 
+// Returns the change that sets one key of a tree.
 Change tree_shape(const std::string& key, config::Value value) {
   static const config::FieldOptions kShape{.relief = config::becomes("", "the shape of the tree")};
   return set_fields(kShape, {{"/exchange/" + key, std::move(value)}});
 }
 
-// Lists of stakes are often sorted, and then a few aggregators would get all the miners that work.
+// Returns the change that assigns the miners to the aggregators in turn, if any group has a list of stakes. Such lists
+// are often sorted, and then a few aggregators would get all the miners that work.
 Change miners_in_turn(const experiment::ExperimentConfig& config) {
-  const auto is_listed = [](const experiment::MinerGroup& group) { return group.stake.value_or(1).length() > 1U; };
-  return std::ranges::any_of(config.miners, is_listed) ? tree_shape("assignment", "round_robin") : Change{};
+  const auto has_listed_stakes = [](const experiment::MinerGroup& group) {
+    return group.stake.value_or(1).length() > 1U;
+  };
+  if (std::ranges::none_of(config.miners, has_listed_stakes)) return {};
+  return tree_shape("assignment", "round_robin");
 }
 
-// New aggregators get the link of the coordinator or of a miner, whichever is faster. With their default, a tree would
-// hide a purchase in a slow network, and be useless in a fast one. A ring does not use the coordinator's link.
+// Returns the bandwidth of the faster direction of the coordinator's link; 0 if the reliefs name none.
+double faster_way_of_hub_bps(const Change& reliefs) {
+  std::map<std::string, double> bps_by_key;
+  for (const FieldChange& field : of_limit(reliefs, name_of(Limit::hub))) bps_by_key[field.path.back()] = field.current;
+  double faster_bps = 0;
+  for (const char* const way : {"upload", "download"}) {
+    const char* const key = bps_by_key.contains(way) ? way : "bandwidth";
+    faster_bps = std::max(faster_bps, bps_by_key[key]);
+  }
+  return faster_bps;
+}
+
+// Returns the bandwidth for new aggregators: that of the coordinator or of a miner, whichever is faster. With their
+// default, a tree would hide a purchase in a slow network, and be useless in a fast one.
 double link_of_new_aggregators(const WrittenSize& size) {
   const experiment::ExperimentConfig& config = size.config;
-  if (!config.exchange.is_hub()) {
-    const config::Quantity own = config.miners.front().bandwidth.value_or(config.network.make()->link().bandwidth_bps);
-    if (own.is_constant()) return own.constant();
-  }
-  std::map<std::string, double> of_hub;
-  if (config.exchange.is_hub())
-    for (const FieldChange& one : of_limit(size.reliefs, name_of(Limit::hub))) of_hub[one.path.back()] = one.current;
   double link_bps = 0;
-  for (const char* const way : {"upload", "download"})
-    link_bps = std::max(link_bps, of_hub[of_hub.contains(way) ? way : "bandwidth"]);
-  for (const FieldChange& one : size.reliefs)
-    if (one.path == std::vector<std::string>{"network", "link", "bandwidth"})
-      link_bps = std::max(link_bps, one.current);
+  if (config.exchange.is_hub()) {
+    link_bps = faster_way_of_hub_bps(size.reliefs);
+  } else {
+    // A ring does not use the coordinator's link, so take that of the first group of miners.
+    const config::Quantity of_miners =
+        config.miners.front().bandwidth.value_or(config.network.make()->link().bandwidth_bps);
+    if (of_miners.is_constant()) return of_miners.constant();
+  }
+  for (const FieldChange& field : size.reliefs) {
+    const bool is_link_of_network = field.path == std::vector<std::string>{"network", "link", "bandwidth"};
+    if (is_link_of_network) link_bps = std::max(link_bps, field.current);
+  }
   return link_bps;
 }
 
+// Adds trees of several shapes for a config that has none.
 void add_new_trees(const Draft& draft, SettingValues& values) {
   static const config::FieldOptions kForHub{
-      .relief = config::becomes("", name_of(Limit::hub), "Further machines act as trusted aggregators.")},
-      kForRing{.relief =
-                   config::becomes("", "the ring", "Further machines act as trusted coordinator and aggregators.")};
+      .relief = config::becomes("", name_of(Limit::hub), "Further machines act as trusted aggregators.")};
+  static const config::FieldOptions kForRing{
+      .relief = config::becomes("", "the ring", "Further machines act as trusted coordinator and aggregators.")};
   const experiment::ExperimentConfig& config = draft.written();
   const bool is_hub = config.exchange.is_hub();
   const std::string link = quantity_word(link_of_new_aggregators(draft.size()), config::Dimension::bandwidth);
@@ -97,39 +124,53 @@ void add_new_trees(const Draft& draft, SettingValues& values) {
                       .companions = {{{Setting::queue, "none"}}}});
     if (is_hub) values.back().relieves = {name_of(Limit::hub), name_of(Limit::messages), name_of(Limit::links)};
   };
-  // Further levels need many more machines, so they must gain as much as a further line of the answer.
-  add("deep tree", tree_shape("fan_in", std::max<std::uint64_t>(2, near_power_of_nodes(draft, 0.25))),
-      1 + std::log(kGainOfFurtherLine) / std::log(kGainPerChange));
-  // A tree sends one sum for each aggregator across the border of a region, so one aggregator there sends least.
-  if (!config.network.make()->places().empty()) add("smallest tree", tree_shape("aggregators", 1), 1);
+  // Require of a deep tree the gain of a further line of the answer, because its levels need many more machines.
+  const std::uint64_t fan_in = std::max<std::uint64_t>(2, near_power_of_nodes(draft, 0.25));
+  const double changes_of_further_line = std::log(kGainOfFurtherLine) / std::log(kGainPerChange);
+  add("deep tree", tree_shape("fan_in", fan_in), 1 + changes_of_further_line);
+  // With regions, try one aggregator in each. A tree sends one sum for each aggregator across the border of a region.
+  const bool has_regions = !config.network.make()->places().empty();
+  if (has_regions) add("smallest tree", tree_shape("aggregators", 1), 1);
   add("small tree", tree_shape("aggregators", near_power_of_nodes(draft, 1.0 / 3)), 1.5);
   add("tree", tree_shape("aggregators", near_power_of_nodes(draft, 0.5)), 2);
 }
 
-// Another shape is a setting if it needs no further aggregators.
+// Adds other shapes for a written tree. A shape is a setting if it needs no further aggregators.
 void add_tree_shapes(const Draft& draft, const network::TreeOptions& tree, SettingValues& values) {
-  const std::uint64_t nodes = draft.written().miner_count();
-  const std::uint64_t lowest = tree.aggregators.value_or((nodes - 1) / tree.fan_in.value_or(nodes) + 1);
-  const auto add = [&](std::string name, Change shape, bool needs_more, double counted_changes) {
+  const auto role_of_shape = [](bool needs_more) { return needs_more ? DesignRole::hardware : DesignRole::setting; };
+  const auto add = [&](std::string name, Change shape, DesignRole role, double counted_changes) {
     const std::string group = shape.front().path.back();
     values.push_back({.name = std::move(name),
                       .change = std::move(shape),
-                      .role = needs_more ? DesignRole::hardware : DesignRole::setting,
+                      .role = role,
                       .counted_changes = counted_changes,
                       .group = group});
   };
+  // Count the aggregators of the lowest level as written.
+  const std::uint64_t nodes = draft.written().miner_count();
+  const std::uint64_t by_fan_in = (nodes - 1) / tree.fan_in.value_or(nodes) + 1;
+  const std::uint64_t written_aggregators = tree.aggregators.value_or(by_fan_in);
+
+  // Try nodes^(2/6) to nodes^(4/6) as the number of aggregators, and as the fan-in. More machines count as more
+  // changes.
   for (const int sixths : {2, 3, 4}) {
     const std::uint64_t count = near_power_of_nodes(draft, sixths / 6.0);
-    if (count != lowest)
-      add(fmt::format("aggregators {}/6", sixths), tree_shape("aggregators", count), count > lowest, sixths / 2.0);
-    add(fmt::format("fan-in {}/6", sixths), tree_shape("fan_in", count), !tree.fan_in || count <= *tree.fan_in,
+    if (count != written_aggregators) {
+      const DesignRole role = role_of_shape(count > written_aggregators);
+      add(fmt::format("aggregators {}/6", sixths), tree_shape("aggregators", count), role, sixths / 2.0);
+    }
+    const bool widens_fan_in = tree.fan_in && count > *tree.fan_in;
+    add(fmt::format("fan-in {}/6", sixths), tree_shape("fan_in", count), role_of_shape(!widens_fan_in),
         3 - sixths / 2.0);
   }
-  for (const int levels : {3, 4})
-    add(fmt::format("{} levels", levels),
-        tree_shape("aggregators", near_power_of_nodes(draft, 1 - 1.0 / levels)) +
-            tree_shape("fan_in", near_power_of_nodes(draft, 1.0 / levels)),
-        true, 1 + levels / 2.0);
+
+  // Try deeper trees, in which every parent has equally many children.
+  for (const int levels : {3, 4}) {
+    const std::uint64_t aggregators = near_power_of_nodes(draft, 1 - 1.0 / levels);
+    const std::uint64_t fan_in = near_power_of_nodes(draft, 1.0 / levels);
+    Change shape = tree_shape("aggregators", aggregators) + tree_shape("fan_in", fan_in);
+    add(fmt::format("{} levels", levels), std::move(shape), DesignRole::hardware, 1 + levels / 2.0);
+  }
 }
 
 bool trains_model(const experiment::ExperimentConfig& config) {
@@ -137,83 +178,95 @@ bool trains_model(const experiment::ExperimentConfig& config) {
          config.task.make()->miners_hold_data();
 }
 
-// A direct exchange leaves the sum with the miners, so it suits only those that train a model themselves. Under
-// privacy, the exchange decides who sees an update.
+// Returns the role of a change of the exchange. It is a setting only for miners that train a model themselves, because
+// a direct exchange leaves the sum with them. Under privacy it is a trade-off, because it decides who sees an update.
 DesignRole role_of_other_exchange(const experiment::ExperimentConfig& config) {
   return trains_model(config) && !config.privacy ? DesignRole::setting : DesignRole::trade_off;
 }
 
-// The hub may replace a tree for any task, because the results reach the coordinator in both.
+// Returns the role of a change to the hub. The hub may replace a tree for any task, because the results reach the
+// coordinator in both.
 DesignRole role_of_hub(const experiment::ExperimentConfig& config) {
   if (config.exchange.is_tree() && !config.privacy) return DesignRole::setting;
   return role_of_other_exchange(config);
 }
 
-// A sum passes the link of each miner twice, and half of these links have at least the median latency.
+// Returns a lower bound for the time that each miner adds to a ring: the lowest median latency of the miners' links. A
+// sum passes the link of each miner twice, and half of these links have at least the median latency.
 double least_time_in_ring(const experiment::ExperimentConfig& config) {
   double latency_s = INFINITY;
-  for (const Peer& peer : peers_of(config))
-    if (const std::vector<std::string>& path = peer.change.path;
-        path.back() == "latency" && (path.front() == "miners" || path[1] == "link"))
-      latency_s = std::min(latency_s, peer.change.current);
+  for (const Peer& peer : peers_of(config)) {
+    const std::vector<std::string>& path = peer.change.path;
+    if (path.back() != "latency") continue;
+    const bool is_link_of_miners = path.front() == "miners" || path[1] == "link";
+    if (is_link_of_miners) latency_s = std::min(latency_s, peer.change.current);
+  }
   return std::isinf(latency_s) ? 0 : latency_s;
 }
 
+// Adds the exchanges in which the miners send their results to each other.
 void add_direct_exchanges(const Draft& draft, SettingValues& values) {
   static const config::FieldOptions kRing{
       .relief = config::becomes("", name_of(Limit::hub),
-                                "Miners must reach and trust each other, and one that fails breaks the ring.")},
-      kRingForResults{
-          .relief = config::becomes(
-              "", name_of(Limit::hub),
-              "Results must add up. Miners must reach and trust each other, and one that fails breaks the ring.")},
-      kOtherRing{.relief = config::becomes("", "the ring")};
+                                "Miners must reach and trust each other, and one that fails breaks the ring.")};
+  static const config::FieldOptions kRingForResults{
+      .relief = config::becomes(
+          "", name_of(Limit::hub),
+          "Results must add up. Miners must reach and trust each other, and one that fails breaks the ring.")};
+  static const config::FieldOptions kOtherRing{.relief = config::becomes("", "the ring")};
   const experiment::ExperimentConfig& config = draft.written();
   const bool is_direct = config.exchange.is_direct();
-  // The pieces of a direct exchange take no `message_time`, so a new one would gain that for nothing.
+  // Offer no new direct exchange if messages take time. Its pieces take no `message_time`, which would be a false gain.
   if (config.protocol.message_time_s > 0 && !is_direct) return;
+
   const config::FieldOptions& new_ring = trains_model(config) ? kRing : kRingForResults;
+  const config::FieldOptions& field = is_direct ? kOtherRing : new_ring;
+  const DesignRole role = role_of_other_exchange(config);
   const auto add = [&](const char* name, std::string_view type, const std::string& flag) {
-    values.push_back({.name = name,
-                      .change = other_exchange(draft, is_direct ? kOtherRing : new_ring, type, flag),
-                      .role = role_of_other_exchange(config),
-                      .group = name});
-    if (!is_direct) values.back().relieves = {name_of(Limit::hub)};
-    if (draft.has_shards() && type == "all_reduce") values.back().companions.push_back({{Setting::sums, "on"}});
+    SettingValue value{.name = name, .change = other_exchange(draft, field, type, flag), .role = role, .group = name};
+    if (!is_direct) value.relieves = {name_of(Limit::hub)};
+    if (draft.has_shards() && type == "all_reduce") value.companions.push_back({{Setting::sums, "on"}});
+    values.push_back(std::move(value));
   };
   add("ring", "all_reduce", "");
   // As a trade-off, the ring stands for all direct exchanges.
-  if (role_of_other_exchange(config) != DesignRole::setting && !is_direct) {
+  if (role != DesignRole::setting && !is_direct) {
     values.back().min_s_per_miner = least_time_in_ring(config);
     return;
   }
   add(kAllToAll, "all_reduce", "all_to_all");
   values.back().counted_changes = 1.5;
-  if (config.exchange.selects_numbers()) add("gathering ring", "all_gather", "ring");  // Such updates have no sums.
+  // Gather the updates if they have only selected numbers, because such updates have no sums.
+  if (config.exchange.selects_numbers()) add("gathering ring", "all_gather", "ring");
 }
 
 }  // namespace
 
-// Any other rule than the mean would give other results in a tree or a ring, and so would gossip anywhere else.
+// Lists the other shapes of a written tree, the hub, the direct exchanges and new trees.
 SettingValues exchange_values(const Draft& draft) {
   static const config::FieldOptions kHub{
       .relief = config::becomes("", "the exchange",
-                                "The coordinator then combines all updates, over its link `/network/hub`.")},
-      kHubForRing{.relief = config::becomes("", "the ring", kHub.relief.caution)};
+                                "The coordinator then combines all updates, over its link `/network/hub`.")};
+  static const config::FieldOptions kHubForRing{.relief = config::becomes("", "the ring", kHub.relief.caution)};
   const experiment::ExperimentConfig& config = draft.written();
   const auto* const tree = config.exchange.pattern.options_as<network::TreeOptions>();
   SettingValues values;
   if (tree != nullptr) add_tree_shapes(draft, *tree, values);
-  if (!config.aggregation.make()->is_weighted_mean() || config.exchange.is_gossip() ||
-      !config.exchange.pattern.info().is_built_in)
-    return values;
-  values.push_back(
-      {.name = kHubExchange,
-       .change = other_exchange(draft, config.exchange.is_direct() ? kHubForRing : kHub, "hub"),
-       .is_default = true,
-       .role = role_of_hub(config),
-       .companions = {{}, {{Setting::queue, "guided"}, {Setting::backups, "4"}, {Setting::heartbeats, "on"}}},
-       .group = "hub"});
+
+  // Keep the type of the exchange if another would give other results. That holds for any rule but the mean, and for
+  // gossip. A user's exchange stays too.
+  const bool takes_mean = config.aggregation.make()->is_weighted_mean();
+  if (!takes_mean || config.exchange.is_gossip() || !config.exchange.pattern.info().is_built_in) return values;
+
+  // Try the hub alone, and with a guided queue.
+  const config::FieldOptions& field = config.exchange.is_direct() ? kHubForRing : kHub;
+  const NamedValues with_queue{{Setting::queue, "guided"}, {Setting::backups, "4"}, {Setting::heartbeats, "on"}};
+  values.push_back({.name = kHubExchange,
+                    .change = other_exchange(draft, field, "hub"),
+                    .is_default = true,
+                    .role = role_of_hub(config),
+                    .companions = {NamedValues{}, with_queue},
+                    .group = "hub"});
   add_direct_exchanges(draft, values);
   if (tree == nullptr) add_new_trees(draft, values);
   return values;
@@ -224,6 +277,7 @@ SettingValues tree_order_values(const Draft& draft) {
   return {{"in turn", miners_in_turn(draft.written())}};
 }
 
+// Lists three and ten times the parts, within the range of their field. The second counts as half a change more.
 SettingValues server_values(FieldChange parts) {
   SettingValues values;
   for (const int factor : {3, 10}) {
@@ -248,29 +302,35 @@ SettingValues shared_link_values(const Draft& draft) {
   return {faster("limiting", draft.size().limiting.shared_links, 1), faster("all", draft.size().reliefs, 1.5)};
 }
 
-// Only a target shows what rounding costs.
+// Lists the rounding of the messages to 16 and to 8 bits. It is a trade-off without a target, because only a target
+// shows how much it harms the model.
 SettingValues compression_values(const Draft& draft) {
   static const config::FieldOptions kRounding{
       .relief = config::becomes("", "large messages",
                                 "Rounding changes what a model learns; only a task that learns shows how.")};
   static const config::FieldOptions kTestedRounding{.relief = config::becomes("", "large messages")};
   const bool has_target = draft.size().has_target;
-  const auto rounding = [&](std::string_view pointer, int bits) {
-    return set_fields(
-        has_target ? kTestedRounding : kRounding,
-        {{pointer, config::Value::Array{config::Value::make_object({{"type", "quantize"}, {"bits", bits}})}}});
+  const config::FieldOptions& field = has_target ? kTestedRounding : kRounding;
+  const auto rounding_if_legal = [&](std::string_view pointer, int bits) -> Change {
+    config::Value::Array steps{config::Value::make_object({{"type", "quantize"}, {"bits", bits}})};
+    Change change = set_fields(field, {{pointer, std::move(steps)}});
+    if (!is_legal(draft.written(), change)) return {};
+    return change;
   };
-  const auto if_legal = [&](const Change& change) { return is_legal(draft.written(), change) ? change : Change{}; };
+
+  // Find out whether the design's exchange sends the model down to the miners.
   const protocol::ExchangeConfig& exchange = draft.written().exchange;
-  const config::Value* const type = draft.changed("/exchange/type");
-  const bool sends_model =
-      type != nullptr ? !type->string().starts_with("all_") : exchange.is_hub() || exchange.is_tree();
+  bool sends_model = exchange.is_hub() || exchange.is_tree();
+  const config::Value* const new_type = draft.changed("/exchange/type");
+  if (new_type != nullptr) sends_model = !new_type->string().starts_with("all_");
+
+  // Round each direction that has no compression yet.
   SettingValues values;
   for (const int bits : {16, 8}) {
     Change change;
-    if (exchange.compression.empty()) change = if_legal(rounding("/exchange/compression", bits));
+    if (exchange.compression.empty()) change = rounding_if_legal("/exchange/compression", bits);
     if (sends_model && !exchange.compresses_downloads())
-      change = change + if_legal(rounding("/exchange/download_compression", bits));
+      change = change + rounding_if_legal("/exchange/download_compression", bits);
     values.push_back({.name = fmt::format("{} bits", bits),
                       .change = std::move(change),
                       .role = has_target ? DesignRole::setting : DesignRole::trade_off,

@@ -10,8 +10,8 @@
 
 namespace stakemine::study {
 
-/// The links of a topology are no fields. This sets its two bounds to the values that its routes have, so that they
-/// become changes.
+/// Sets the two bounds of a topology to the lowest bandwidth and the highest latency that its routes have. The links of
+/// a topology are no fields, so only these bounds can become changes.
 void state_bounds_of_topology(experiment::ExperimentConfig& config);
 
 /// Removes the links that no route has. With a lower latency they would draw the routes, perhaps onto a narrow link.

@@ -9,89 +9,131 @@
 namespace stakemine::study {
 namespace {
 
+// Holds one field of all elements of a list.
 using SameField = std::vector<const Peer*>;
 
 bool can_be_levelled(const Peer& peer) {
   using Kind = config::Relief::Kind;
   const Kind kind = peer.change.kind();
   const std::vector<std::string>& path = peer.change.path;
-  // The path within a region is not like those between regions.
+  // Leave out the diagonal of a matrix, because the path within a region is not like those between regions.
   const bool is_diagonal = path.size() >= 2 && path.back() == path[path.size() - 2];
-  return peer.list_weight > 0 && !is_diagonal &&
-         (kind == Kind::rises || kind == Kind::falls || kind == Kind::catches_up || kind == Kind::becomes);
+  const bool is_in_list = peer.list_weight > 0;
+  const bool has_better_direction =
+      kind == Kind::rises || kind == Kind::falls || kind == Kind::catches_up || kind == Kind::becomes;
+  return is_in_list && !is_diagonal && has_better_direction;
 }
 
-// Validators that evaluate nothing need no time for it, which is no level that the others could reach.
+// Whether the peer is the evaluation time of validators that evaluate nothing. They need no time for it, which is no
+// level that the others could reach.
 bool is_of_idle_validators(const Peer& peer, const experiment::ExperimentConfig& config) {
   const std::vector<std::string>& path = peer.change.path;
   if (path.front() != "validators" || path.back() != "evaluation_time") return false;
-  return !config.validators.at(std::stoul(path[1])).behavior.make()->evaluates();
+  const auto& group = config.validators.at(std::stoul(path[1]));
+  return !group.behavior.make()->evaluates();
 }
 
-// The value of the elements that leave this field out. Absent if they have no limit.
+// Returns the value of the elements that leave this field out, which is that of the network's link. It is absent if
+// they have no limit.
 std::optional<double> inherited_value(const FieldChange& field, std::span<const Peer> peers) {
-  const auto of_link = [&](const std::string& name) {
-    return std::ranges::find(peers, std::vector<std::string>{"network", "link", name},
-                             [](const Peer& peer) -> const auto& { return peer.change.path; });
-  };
   if (field.path.front() == "network") return std::nullopt;
-  auto found = of_link(field.path.back());
-  if (found == peers.end() && field.field->dimension == config::Dimension::bandwidth) found = of_link("bandwidth");
-  return found != peers.end() ? std::optional{found->change.current} : std::nullopt;
+  const auto value_of_link = [&](const std::string& key) -> std::optional<double> {
+    const std::vector<std::string> path{"network", "link", key};
+    for (const Peer& peer : peers)
+      if (peer.change.path == path) return peer.change.current;
+    return std::nullopt;
+  };
+  const std::optional<double> same_key = value_of_link(field.path.back());
+  if (same_key) return same_key;
+  // Let the link's bandwidth stand for an upload or a download.
+  if (field.field->dimension == config::Dimension::bandwidth) return value_of_link("bandwidth");
+  return std::nullopt;
 }
 
-void add_levellings(const SameField& same, std::span<const Peer> peers, double most_factor, Levellings& found) {
+// Whether the first value of this field is worse than the second.
+bool is_worse_level(const FieldChange& field, double first, double second) {
   using Kind = config::Relief::Kind;
-  const FieldChange& first = same.front()->change;
-  const bool is_more_better = first.kind() == Kind::rises || first.kind() == Kind::catches_up;
-  const auto is_worse = [&](double a, double b) { return is_more_better ? a < b : a > b; };
-  std::vector<std::pair<double, double>> values;  // with their weights
-  double weight = 0, list_weight = 0;
+  const bool is_more_better = field.kind() == Kind::rises || field.kind() == Kind::catches_up;
+  return is_more_better ? first < second : first > second;
+}
+
+// Holds the two values to which the elements of a list can be levelled.
+struct FieldLevels {
+  double typical = 0;  // the weighted median
+  double best = 0;
+  bool are_most_below_best = false;  // over two thirds of the weight
+};
+
+FieldLevels levels_of_field(const SameField& same, std::span<const Peer> peers) {
+  using Kind = config::Relief::Kind;
+  const FieldChange& field = same.front()->change;
+  // Collect the values of the elements that have this field.
+  using ValueAndWeight = std::pair<double, double>;
+  std::vector<ValueAndWeight> values;
+  double total_weight = 0;
+  double list_weight = 0;
   for (const Peer* const peer : same) {
     values.emplace_back(peer->change.current, peer->weight);
-    weight += peer->weight;
+    total_weight += peer->weight;
     list_weight = std::max(list_weight, peer->list_weight);
   }
-  // "No limit" is no value that anybody can buy. Only a fault or a load can simply be absent.
-  const std::optional<double> inherited = first.kind() == Kind::becomes ? first.target : inherited_value(first, peers);
-  if (weight < list_weight && first.kind() != Kind::catches_up && inherited) {
-    values.emplace_back(*inherited, list_weight - weight);
-    weight = list_weight;
+
+  // Add the elements that leave it out, if they have a value. "No limit" is no value that anybody can buy, but a fault
+  // or a load can simply be absent.
+  const std::optional<double> inherited = field.kind() == Kind::becomes ? field.target : inherited_value(field, peers);
+  const bool is_left_out = total_weight < list_weight;
+  if (is_left_out && field.kind() != Kind::catches_up && inherited) {
+    values.emplace_back(*inherited, list_weight - total_weight);
+    total_weight = list_weight;
   }
-  std::ranges::sort(values, is_worse, &std::pair<double, double>::first);
+
+  // Go from the worst value towards the best. The median is the value that passes half of the weight.
+  const auto is_worse = [&](double first, double second) { return is_worse_level(field, first, second); };
+  std::ranges::sort(values, is_worse, &ValueAndWeight::first);
   const double best = values.back().first;
-  double typical = best, below_best = 0;
-  for (const auto& [value, its_weight] : values) {
+  double typical = best;
+  double passed_weight = 0;
+  for (const auto& [value, weight] : values) {
     if (!is_worse(value, best)) break;
-    if (2 * below_best <= weight && 2 * (below_best + its_weight) > weight) typical = value;
-    below_best += its_weight;
+    const bool passes_half = 2 * passed_weight <= total_weight && 2 * (passed_weight + weight) > total_weight;
+    if (passes_half) typical = value;
+    passed_weight += weight;
   }
-  const bool is_for_most = 3 * below_best > 2 * weight;
+  return {.typical = typical, .best = best, .are_most_below_best = 3 * passed_weight > 2 * total_weight};
+}
+
+// Adds the changes for the elements whose value of one field is worse than the typical value, or than the best.
+void add_levellings(const SameField& same, std::span<const Peer> peers, double max_factor, Levellings& found) {
+  const FieldLevels levels = levels_of_field(same, peers);
   for (const Peer* const peer : same) {
     FieldChange change = peer->change;
-    change.target = typical;
-    if (is_worse(change.current, typical)) found.to_typical.push_back(change);
-    change.target = first.kind() == Kind::catches_up ? typical : best;
-    if (is_worse(change.current, change.target))
-      found.to_best.push_back(is_for_most ? within_factor({change}, most_factor).front() : change);
+    change.target = levels.typical;
+    if (is_worse_level(change, change.current, change.target)) found.to_typical.push_back(change);
+
+    // Let speeds and cores keep the median as their best target.
+    if (change.kind() != config::Relief::Kind::catches_up) change.target = levels.best;
+    if (!is_worse_level(change, change.current, change.target)) continue;
+    if (levels.are_most_below_best) change = within_factor({change}, max_factor).front();
+    found.to_best.push_back(std::move(change));
   }
 }
 
 }  // namespace
 
-Levellings levellings_of(const experiment::ExperimentConfig& config, double most_factor) {
+Levellings levellings_of(const experiment::ExperimentConfig& config, double max_factor) {
   const std::vector<Peer> peers = peers_of(config);
-  // The lists keep the order of the config, so that a change is written alike in every run of the program.
-  std::map<const config::FieldOptions*, std::size_t> places;
+  // Group the peers by their field. The groups keep the order of the config, so that a change is written alike in every
+  // run of the program.
+  std::map<const config::FieldOptions*, std::size_t> index_by_field;
   std::vector<SameField> fields;
   for (const Peer& peer : peers) {
     if (!can_be_levelled(peer) || is_of_idle_validators(peer, config)) continue;
-    const auto [place, is_new] = places.try_emplace(peer.change.field, fields.size());
+    const auto [entry, is_new] = index_by_field.try_emplace(peer.change.field, fields.size());
     if (is_new) fields.emplace_back();
-    fields[place->second].push_back(&peer);
+    fields[entry->second].push_back(&peer);
   }
   Levellings found;
-  for (const SameField& same : fields) add_levellings(same, peers, most_factor, found);
+  for (const SameField& same : fields) add_levellings(same, peers, max_factor, found);
   return found;
 }
 

@@ -10,10 +10,10 @@ namespace stakemine::study {
 /// that leaves a field out has the value of the network's link. If it has no limit instead, it does not count.
 struct Levellings {
   Change to_typical;  ///< the targets are the medians, in which a group counts by its miners
-  /// The targets are the best values. If over two thirds are worse than that, they change by at most `most_factor`.
+  /// The targets are the best values. If over two thirds are worse than that, they change by at most `max_factor`.
   /// Speeds and cores rise only to the median here too, since faster machines for most of a fleet are no advice.
   Change to_best;
 };
-[[nodiscard]] Levellings levellings_of(const experiment::ExperimentConfig& config, double most_factor);
+[[nodiscard]] Levellings levellings_of(const experiment::ExperimentConfig& config, double max_factor);
 
 }  // namespace stakemine::study

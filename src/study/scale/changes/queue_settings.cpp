@@ -14,14 +14,19 @@ namespace {
 
 using protocol::QueueOrder;
 
-// On links that both directions share, the cost of simulating a message grows with the number of miners.
+// Returns how many chunks of a round can be simulated with kMinDefaultBudget.
 double affordable_chunks(const experiment::ExperimentConfig& config) {
-  constexpr double kMaxOfRun = 5e6, kMaxOfRound = 2e5, kOnSharedLinks = 1e8;
+  constexpr double kMaxOfRun = 5e6;
+  constexpr double kMaxOfRound = 2e5;
+  constexpr double kMaxChunksTimesMiners = 1e8;
+  const auto is_shared = [](const network::GraphLinkConfig& link) {
+    return link.sharing == network::GraphSharing::shared;
+  };
   const auto* const graph = config.network.options_as<network::Graph::Options>();
-  const bool is_linear = graph == nullptr || std::ranges::count(graph->links, network::GraphSharing::shared,
-                                                                &network::GraphLinkConfig::sharing) == 0;
-  const double of_run =
-      is_linear ? kMaxOfRun : std::min(kMaxOfRun, kOnSharedLinks / static_cast<double>(config.miner_count()));
+  const bool has_shared_links = graph != nullptr && std::ranges::any_of(graph->links, is_shared);
+  // Allow fewer chunks on links that both directions share. There, more miners make each message slower to simulate.
+  double of_run = kMaxOfRun;
+  if (has_shared_links) of_run = std::min(kMaxOfRun, kMaxChunksTimesMiners / static_cast<double>(config.miner_count()));
   return std::min(kMaxOfRound, of_run / static_cast<double>(config.rounds));
 }
 
@@ -46,15 +51,18 @@ const config::FieldOptions& tuning_field() {
   return kField;
 }
 
+// Returns the change of one key of the queue; empty if the config as written has that value.
 template <class Type>
 Change tuning(const std::string& key, Type written, Type value) {
   return set_field(tuning_field(), "/protocol/dispatch/" + key, written, value);
 }
 
 Change without_factor(const Draft& draft) {
-  return written_rules(draft).factor ? set_fields(tuning_field(), {{"/protocol/dispatch/factor", {}}}) : Change{};
+  if (!written_rules(draft).factor) return {};
+  return set_fields(tuning_field(), {{"/protocol/dispatch/factor", {}}});
 }
 
+// Other chunks are a trade-off for a user who hands out single shards, and may need a result for each.
 DesignRole role_of_chunks(const Draft& draft) {
   return has_single_chunks(draft.written()) ? DesignRole::trade_off : DesignRole::setting;
 }
@@ -67,7 +75,8 @@ std::vector<std::string_view> limits_of_overhead() {
   return {name_of(Limit::messages), name_of(Limit::latency), name_of(Limit::hub), name_of(Limit::links)};
 }
 
-// Without heartbeats, a long chunk would miss a deadline that is short enough to notice a crash.
+// Adds heartbeats, and retries if faults can lose work. Without heartbeats, a long chunk would miss a deadline that is
+// short enough to notice a crash.
 NamedValues with_protection(const Draft& draft, NamedValues values) {
   values.push_back({Setting::heartbeats, "on"});
   if (draft.written().faults.can_lose()) values.push_back({Setting::retries, "8"});
@@ -79,20 +88,33 @@ Change other_queue(const Draft& draft, QueueOrder order, const config::FieldOpti
   const bool is_written = draft.written().protocol.dispatch.has_value();
   const protocol::DispatchConfig rules = written_rules(draft);
   if (is_written && rules.queue == order) return {};
-  const protocol::QueueProperties queue = protocol::properties_of(order);
   const auto names = enum_names(order);
-  const std::string_view name =
-      std::ranges::find(names, order, &std::pair<std::string_view, QueueOrder>::second)->first;
+  const auto named_order = std::ranges::find(names, order, &std::pair<std::string_view, QueueOrder>::second);
+  const std::string_view name = named_order->first;
   Change change = set_fields(field, {{"/protocol/dispatch/queue", name}});
-  change = change + (queue.sizes_chunks ? tuning<std::uint64_t>("chunk", rules.chunk, 1) : without_factor(draft));
+
+  // Put the keys that this queue does not use back to their defaults.
+  const protocol::QueueProperties queue = protocol::properties_of(order);
+  if (queue.sizes_chunks) {
+    change = change + tuning<std::uint64_t>("chunk", rules.chunk, 1);
+  } else {
+    change = change + without_factor(draft);
+  }
   if (queue.is_shared) change = change + tuning("steal", rules.steal, true);
-  // Probes have no effect beside heartbeats.
-  const bool has_heartbeats =
-      draft.chosen(Setting::heartbeats).empty() ? rules.heartbeat : draft.chosen(Setting::heartbeats) == "on";
+
+  // Turn probes on if they are this queue's default, but not beside heartbeats, where they have no effect.
+  const std::string_view chosen_heartbeats = draft.chosen(Setting::heartbeats);
+  const bool has_heartbeats = chosen_heartbeats.empty() ? rules.heartbeat : chosen_heartbeats == "on";
   if (is_written && queue.probes_by_default && !has_heartbeats) change = change + tuning("probe", rules.probe, true);
   return change;
 }
 
+NamedValues with_further_value(NamedValues values, NamedValue further) {
+  values.push_back(std::move(further));
+  return values;
+}
+
+// Returns the guided queue. It is tried with its usual companions, and with each of a few further values.
 SettingValue guided_queue(const Draft& draft) {
   static const config::FieldOptions kQueue{.relief = config::becomes("", kMismatchLimit)};
   const NamedValues usual = with_protection(draft, {{Setting::backups, "4"}});
@@ -100,14 +122,17 @@ SettingValue guided_queue(const Draft& draft) {
                       .change = other_queue(draft, QueueOrder::guided, kQueue),
                       .role = role_of_chunks(draft),
                       .companions = {usual}};
-  for (const NamedValue& more : NamedValues{{Setting::factor, "1"}, {Setting::prefetch, "1"}, {Setting::sums, "on"}})
-    guided.companions.emplace_back(usual).push_back(more);
-  // The first chunks of a fast miner are large, and a slow miner takes very long to check one of them whole.
+  guided.companions.push_back(with_further_value(usual, {Setting::factor, "1"}));
+  guided.companions.push_back(with_further_value(usual, {Setting::prefetch, "1"}));
+  guided.companions.push_back(with_further_value(usual, {Setting::sums, "on"}));
+  // Try checks in pieces. The first chunks of a fast miner are large, and a slow miner takes very long to check one
+  // whole.
   if (draft.written().protocol.verification)
-    guided.companions.emplace_back(usual).push_back({Setting::pieces, kWithPieces});
+    guided.companions.push_back(with_further_value(usual, {Setting::pieces, kWithPieces}));
   return guided;
 }
 
+// Returns a queue whose chunks have one size. It is tried with several sizes.
 SettingValue queue_of_fixed_chunks(const Draft& draft, const char* name, QueueOrder order) {
   static const config::FieldOptions kQueue{.relief = config::becomes("", "the division of the work")};
   const auto with_chunk = [&](const char* chunk) {
@@ -118,23 +143,24 @@ SettingValue queue_of_fixed_chunks(const Draft& draft, const char* name, QueueOr
                      .companions = {with_chunk("4 turns"), with_chunk("32 turns")},
                      .relieves = limits_of_imbalance(),
                      .group = Setting::chunk};
-  // A single chunk differs from a plain assignment mainly by its backups.
+  // Try one chunk for each core with backups, because it differs from a plain assignment mainly by these.
   if (order == QueueOrder::by_stake)
-    queue.companions.emplace_back(with_chunk("1 turn")).push_back({Setting::backups, "4"});
+    queue.companions.push_back(with_further_value(with_chunk("1 turn"), {Setting::backups, "4"}));
+  // If the user hands out single shards, try the queue without companions too.
   if (has_single_chunks(draft.written())) queue.companions.emplace_back();
   return queue;
 }
 
-// Lists 0, 1 and 4.
+// Lists the values 0, 1 and 4 for a key of the queue. \param relieves the limits that a larger count may relieve.
 SettingValues counts_of(const Draft& draft, const std::string& key, std::uint64_t written,
                         const std::vector<std::string_view>& relieves) {
   SettingValues values;
   if (!draft.queue()) return values;
-  for (const std::uint64_t count : {0U, 1U, 4U})
-    values.push_back({.name = std::to_string(count),
-                      .change = tuning(key, written, count),
-                      .is_default = count == 0,
-                      .relieves = count > written ? relieves : std::vector<std::string_view>{}});
+  for (const std::uint64_t count : {0U, 1U, 4U}) {
+    SettingValue value{.name = std::to_string(count), .change = tuning(key, written, count), .is_default = count == 0};
+    if (count > written) value.relieves = relieves;
+    values.push_back(std::move(value));
+  }
   return values;
 }
 
@@ -156,27 +182,35 @@ bool has_single_chunks(const experiment::ExperimentConfig& config) {
 
 double needed_budget(const Draft& draft) {
   constexpr double kTurnsOfGuided = 12;
-  // A piece of an all-to-all exchange takes as long to simulate as so many chunks.
-  const double chunks_for_piece = draft.written().faults.any() ? 40 : 0.25;
+  constexpr double kMessagesOfChunk = 2;
   const auto miners = static_cast<double>(draft.written().miner_count());
+  // Count the chunks of a round: at least one for each miner, and at most one for each shard.
   double chunks = 0;
   if (const std::optional<protocol::DispatchConfig> rules = draft.queue()) {
-    const double wanted = protocol::properties_of(rules->queue).sizes_chunks
-                              ? kTurnsOfGuided * miners
-                              : draft.shards() / static_cast<double>(rules->chunk);
+    const bool is_guided = protocol::properties_of(rules->queue).sizes_chunks;
+    const double wanted = is_guided ? kTurnsOfGuided * miners : draft.shards() / static_cast<double>(rules->chunk);
     chunks = std::min(draft.shards(), std::max(wanted, miners));
   }
-  if (const config::Value* const all = draft.changed("/exchange/all_to_all"); all != nullptr && !all->is_null())
+
+  // Add the pieces of a new all-to-all exchange. Each takes as long to simulate as so many chunks.
+  const config::Value* const all_to_all = draft.changed("/exchange/all_to_all");
+  if (all_to_all != nullptr && !all_to_all->is_null()) {
+    const double chunks_for_piece = draft.written().faults.any() ? 40 : 0.25;
     chunks += miners * miners * chunks_for_piece;
-  return 2 * chunks <= draft.size().run.messages ? 0 : kMinDefaultBudget * chunks / affordable_chunks(draft.written());
+  }
+
+  if (kMessagesOfChunk * chunks <= draft.size().run.messages) return 0;
+  return kMinDefaultBudget * chunks / affordable_chunks(draft.written());
 }
 
 SettingValues queue_values(const Draft& draft) {
   static const config::FieldOptions kNoQueue{.relief = config::becomes("", "the messages of the queue")};
   const protocol::ProtocolConfig& protocol = draft.written().protocol;
   if (!draft.has_shards() || protocol.is_asynchronous()) return {};
+  Change without_queue;
+  if (protocol.dispatch) without_queue = set_fields(kNoQueue, {{"/protocol/dispatch", {}}});
   return {{.name = "none",
-           .change = protocol.dispatch ? set_fields(kNoQueue, {{"/protocol/dispatch", {}}}) : Change{},
+           .change = std::move(without_queue),
            .is_default = true,
            .role = role_of_chunks(draft),
            .relieves = limits_of_overhead(),
@@ -186,28 +220,34 @@ SettingValues queue_values(const Draft& draft) {
           queue_of_fixed_chunks(draft, "shared", QueueOrder::shared)};
 }
 
-// The mean core gets so many chunks in a round. The three finest sizes go only as far as they can be simulated.
+// Lists sizes of chunks by their *turns*, which are the chunks that the mean core gets in a round.
 SettingValues chunk_values(const Draft& draft) {
   static const config::FieldOptions kChunk{.relief = config::becomes("", "the division of the work")};
+  constexpr double kMaxShardsOfChunk = 1e9;
   if (!draft.queue() || has_queue(draft, QueueOrder::guided)) return {};
-  const double of_core = draft.shards() / cores_of(draft.written());
-  const double finest = has_single_chunks(draft.written()) ? 1 : draft.shards() / affordable_chunks(draft.written());
   const std::uint64_t written = draft.written().protocol.dispatch ? written_rules(draft).chunk : 0;
   SettingValues values;
-  for (const auto& [name, shards] :
-       {std::pair{"1 turn", of_core}, std::pair{"4 turns", of_core / 4},
-        std::pair{"8 turns", std::max(finest, of_core / 8)}, std::pair{"32 turns", std::max(finest, of_core / 32)},
-        std::pair{"finest", finest}}) {
-    const auto chunk = static_cast<std::uint64_t>(std::ceil(std::clamp(shards, 1.0, 1e9)));
+  const auto add = [&](const char* name, double shards) {
+    const auto chunk = static_cast<std::uint64_t>(std::ceil(std::clamp(shards, 1.0, kMaxShardsOfChunk)));
     const bool sends_less = written > 0 && chunk > written;
     values.push_back({.name = name,
                       .change = set_field(kChunk, "/protocol/dispatch/chunk", written, chunk),
                       .role = role_of_chunks(draft),
                       .relieves = sends_less ? limits_of_overhead() : limits_of_imbalance()});
-  }
+  };
+  const double shards_of_core = draft.shards() / cores_of(draft.written());
+  add("1 turn", shards_of_core);
+  add("4 turns", shards_of_core / 4);
+
+  // Let the three finest sizes go only as far as they can be simulated.
+  const double finest = has_single_chunks(draft.written()) ? 1 : draft.shards() / affordable_chunks(draft.written());
+  add("8 turns", std::max(finest, shards_of_core / 8));
+  add("32 turns", std::max(finest, shards_of_core / 32));
+  add("finest", finest);
   return values;
 }
 
+// Lists the factors of a guided queue. A larger factor gives smaller chunks.
 SettingValues factor_values(const Draft& draft) {
   constexpr int kDefault = 3;
   SettingValues values;
@@ -233,13 +273,14 @@ SettingValues prefetch_values(const Draft& draft) {
   return counts_of(draft, "prefetch", written_rules(draft).prefetch, {name_of(Limit::latency), name_of(Limit::links)});
 }
 
-// Backups protect against stragglers as retries do against crashes, because a rare straggler may be in none of the
-// runs.
 SettingValues backup_values(const Draft& draft) {
   const auto slows_down = [](const experiment::MinerGroup& group) { return !group.slowdown.make()->keeps_speed(); };
   const std::uint64_t written = written_rules(draft).backups;
   SettingValues values = counts_of(draft, "backups", written, {"slow miners", "faults"});
-  if (!values.empty() && written == 0 && std::ranges::any_of(draft.written().miners, slows_down)) {
+  // If miners can straggle, make the largest count a protection. A rare straggler may be in none of the runs.
+  const bool lacks_protection =
+      !values.empty() && written == 0 && std::ranges::any_of(draft.written().miners, slows_down);
+  if (lacks_protection) {
     values.back().is_protection = true;
     values.back().counted_changes = 0.5;
   }
@@ -248,7 +289,9 @@ SettingValues backup_values(const Draft& draft) {
 
 SettingValues per_core_values(const Draft& draft) {
   static const config::FieldOptions kPerCore{.relief = config::becomes("", "the wait for each chunk's slowest shard")};
-  if (!draft.queue() || cores_of(draft.written()) == static_cast<double>(draft.written().miner_count())) return {};
+  if (!draft.queue()) return {};
+  const bool has_only_single_cores = cores_of(draft.written()) == static_cast<double>(draft.written().miner_count());
+  if (has_only_single_cores) return {};
   const bool written = written_rules(draft).per_core;
   return {{.name = "off", .change = tuning("per_core", written, false), .is_default = true},
           {"on", set_field(kPerCore, "/protocol/dispatch/per_core", written, true)}};
@@ -262,7 +305,7 @@ SettingValues sum_values(const Draft& draft) {
                                 "Results must add up, and a miner that crashes loses all its work of the round.")};
   const experiment::ExperimentConfig& config = draft.written();
   if (!draft.has_shards() || config.protocol.is_asynchronous()) return {};
-  // A crash after the last chunk destroys a sum, and no retry replaces it.
+  // Make sums a trade-off if miners can crash. A crash after the last chunk destroys a sum, and no retry replaces it.
   const bool may_lose_sums = std::ranges::any_of(config.faults.churn, &network::ChurnConfig::can_lose);
   const bool written = config.protocol.accumulate;
   return {{.name = "off", .change = set_field(kNoSums, "/protocol/accumulate", written, false), .is_default = true},

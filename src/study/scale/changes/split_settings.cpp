@@ -2,6 +2,7 @@
 // Lists the settings that divide the job in another way: by other weights, by another rule, or into other shards.
 #include "study/scale/changes/split_settings.hpp"
 
+#include "stakemine/core/assert.hpp"
 #include "stakemine/learning/federated_averaging.hpp"
 #include "stakemine/stake/apportionment_rules.hpp"
 #include "stakemine/stake/weighting.hpp"
@@ -26,10 +27,12 @@ using experiment::ExperimentConfig;
 
 bool caps_stake(const stake::AllocationConfig& allocation) {
   const auto* const collateral = allocation.weighting.options_as<stake::CollateralWeighting::Options>();
+  const bool caps_collateral = collateral != nullptr && collateral->maximum_share < 1;
   return allocation.weighting.is<stake::CappedWeighting>() || allocation.weighting.name() == "capped_share" ||
-         (collateral != nullptr && collateral->maximum_share < 1);
+         caps_collateral;
 }
 
+// Returns the change to another weighting, whose weights no speeds multiply.
 Change other_weighting(const stake::AllocationConfig& allocation, const config::FieldOptions& field,
                        std::string_view name) {
   Change change = set_field<std::string_view>(field, "/allocation/weighting", allocation.weighting.name(), name);
@@ -50,22 +53,27 @@ Change work_by_speed(const stake::AllocationConfig& allocation) {
   return other_weighting(allocation, kDesign, "nominal_speed");
 }
 
-// Equal machines need equal work. A policy has the last word on the weights, so it may be the cause.
+// Returns the change that lets the shares of the work follow the speeds.
 Change without_mismatch(const ExperimentConfig& config) {
   static const config::FieldOptions kNoPolicy{.relief = config::becomes("", kMismatchLimit)};
   const stake::AllocationConfig allocation = config.allocation_or_default();
   const std::vector<Limit> limits = limits_of(config);
   const bool ignores_speeds = allocation.weighting.make()->speed_source() == stake::SpeedSource::none;
+  const bool has_unequal_speeds = std::ranges::count(limits, Limit::speed) > 0;
+  const bool has_unequal_stakes = std::ranges::count(limits, Limit::stake) > 0;
   Change change;
-  if (ignores_speeds && std::ranges::count(limits, Limit::speed) > 0) {
+  if (ignores_speeds && has_unequal_speeds) {
     change = work_by_speed(allocation);
-  } else if (ignores_speeds && allocation.has_policy() && std::ranges::count(limits, Limit::stake) > 0) {
-    change = equal_work(allocation);
+  } else if (ignores_speeds && allocation.has_policy() && has_unequal_stakes) {
+    change = equal_work(allocation);  // Equal machines need equal work.
   }
-  return allocation.has_policy() ? change + set_fields(kNoPolicy, {{"/allocation/policy", "none"}}) : change;
+  // Remove a policy too. It sets the weights last, so it may be the cause.
+  if (allocation.has_policy()) change = change + set_fields(kNoPolicy, {{"/allocation/policy", "none"}});
+  return change;
 }
 
-// D'Hondt's rule minimises the largest number of shards per weight, so it gives the shortest round.
+// Returns the change to D'Hondt's rule. It minimises the largest number of shards per weight, so it gives the shortest
+// round.
 Change dhondt_rule(const ExperimentConfig& config) {
   static const config::FieldOptions kDesign{
       .relief = config::becomes("", kRoundingLimit, "A miner whose share is far below one shard never works.")};
@@ -76,57 +84,84 @@ const tasks::TimingTask::Options* timing_of(const ExperimentConfig& config) {
   return config.task.options_as<tasks::TimingTask::Options>();
 }
 
-// These values belong together. The change's path is not that of the shards, because they are no larger job.
+// Returns one change with values that belong together. Its path is not that of the shards, because these values make no
+// larger job.
 Change same_job(const config::FieldOptions& field, std::vector<config::Override> set) {
   FieldChange design{.path = {"task"}, .field = &field};
   design.set = std::move(set);
   return {std::move(design)};
 }
 
+// Returns the change that divides the batch of the task "timing" into so many shards, with the same bytes in all.
 Change batch_in_shards(const ExperimentConfig& config, double shards, const config::FieldOptions& field) {
   constexpr double kMaxShards = 1e9;
   if (shards > kMaxShards) return {};
-  const tasks::TimingTask::Options& task = *timing_of(config);
+  const tasks::TimingTask::Options* const task = timing_of(config);
+  STAKEMINE_ASSERT(task != nullptr, "only the timing task has a batch to divide");
   std::vector<config::Override> set{{{"task", "shards"}, static_cast<std::uint64_t>(shards)}};
-  if (const double bytes = task.shard_size_bytes.value_or(0) * static_cast<double>(task.shards.value_or(0)); bytes > 0)
-    set.push_back({{"task", "shard_size"}, quantity_word(std::ceil(bytes / shards), config::Dimension::size)});
+  const double total_bytes = task->shard_size_bytes.value_or(0) * static_cast<double>(task->shards.value_or(0));
+  if (total_bytes > 0) {
+    const double shard_bytes = std::ceil(total_bytes / shards);
+    set.push_back({{"task", "shard_size"}, quantity_word(shard_bytes, config::Dimension::size)});
+  }
   return same_job(field, std::move(set));
 }
 
-// Only "timing", and "synthetic" with equal shards, say what a part of a shard would cost.
+// Returns the change that splits each shard of the task "synthetic" into parts; empty unless its shards are equal.
+Change finer_synthetic_shards(const tasks::SyntheticTask::Options& task, std::uint64_t miners, std::uint64_t parts,
+                              const config::FieldOptions& field) {
+  constexpr double kMaxShards = 1e12;
+  constexpr double kManyBytes = 100;
+  const tasks::LengthRules rules = tasks::length_rules_of(task);
+  if (!rules.work.is_constant() || !rules.size_bytes.is_constant()) return {};
+  const std::uint64_t shards = tasks::shards_of(task, miners);
+  if (static_cast<double>(shards) * static_cast<double>(parts) > kMaxShards) return {};
+
+  // Give up if a small part would have a fraction of a byte. A shard has whole bytes.
+  const double work = rules.work.constant() / static_cast<double>(parts);
+  const double bytes = rules.size_bytes.constant() / static_cast<double>(parts);
+  if (bytes < kManyBytes && bytes != std::floor(bytes)) return {};
+
+  // Write the new values with the keys that the config uses.
+  std::vector<config::Override> set;
+  if (task.shard_time_s) {
+    set.push_back({{"task", "shard_time"}, quantity_word(work, config::Dimension::duration)});
+  } else {
+    set.push_back({{"task", "shard_work"}, quantity_word(work, config::Dimension::work)});
+  }
+  if (task.shards) {
+    set.push_back({{"task", "shards"}, parts * shards});
+  } else {
+    set.push_back({{"task", "shards_per_miner"}, parts * (shards / miners)});
+  }
+  if (bytes > 0) set.push_back({{"task", "shard_size"}, quantity_word(bytes, config::Dimension::size)});
+  return same_job(field, std::move(set));
+}
+
+// Returns the change that splits each shard into parts. It is empty for tasks other than "timing" and "synthetic",
+// because only these say how long a part of a shard would take.
 Change finer_shards(const ExperimentConfig& config, std::uint64_t parts) {
-  constexpr double kMaxShards = 1e12, kManyBytes = 100;
   static const config::FieldOptions kDesign{
       .relief = config::becomes("", kRoundingLimit, "The job must allow smaller shards.")};
-  const auto* const task = config.task.options_as<tasks::SyntheticTask::Options>();
-  if (config.allocation_or_default().rule.is<stake::QuotaMethod>())
-    return {};  // That rule is too slow for many shards.
-  if (timing_of(config) != nullptr && timing_of(config)->shards)
-    return batch_in_shards(config, static_cast<double>(*timing_of(config)->shards * parts), kDesign);
-  if (task == nullptr) return {};
-  const tasks::LengthRules rules = tasks::length_rules_of(*task);
-  if (!rules.work.is_constant() || !rules.size_bytes.is_constant()) return {};
-  const std::uint64_t shards = tasks::shards_of(*task, config.miner_count());
-  const double work = rules.work.constant() / static_cast<double>(parts),
-               bytes = rules.size_bytes.constant() / static_cast<double>(parts);
-  if (static_cast<double>(shards) * static_cast<double>(parts) > kMaxShards) return {};
-  if (bytes < kManyBytes && bytes != std::floor(bytes)) return {};  // A shard has whole bytes.
-  using config::Dimension;
-  std::vector<config::Override> set{{{"task", task->shard_time_s ? "shard_time" : "shard_work"},
-                                     quantity_word(work, task->shard_time_s ? Dimension::duration : Dimension::work)},
-                                    {{"task", task->shards ? "shards" : "shards_per_miner"},
-                                     parts * (task->shards ? shards : shards / config.miner_count())}};
-  if (bytes > 0) set.push_back({{"task", "shard_size"}, quantity_word(bytes, Dimension::size)});
-  return same_job(kDesign, std::move(set));
+  const bool is_too_slow_for_many_shards = config.allocation_or_default().rule.is<stake::QuotaMethod>();
+  if (is_too_slow_for_many_shards) return {};
+  const tasks::TimingTask::Options* const timing = timing_of(config);
+  if (timing != nullptr && timing->shards)
+    return batch_in_shards(config, static_cast<double>(*timing->shards * parts), kDesign);
+  const auto* const synthetic = config.task.options_as<tasks::SyntheticTask::Options>();
+  if (synthetic == nullptr) return {};
+  return finer_synthetic_shards(*synthetic, config.miner_count(), parts, kDesign);
 }
 
+// Returns a round number of shards near so many for each miner.
 double round_shards(const ExperimentConfig& config, double per_miner) {
-  return std::ceil(round_number(step_at_most(per_miner * static_cast<double>(config.miner_count()))));
+  const double exact = per_miner * static_cast<double>(config.miner_count());
+  return std::ceil(round_number(step_at_most(exact)));
 }
 
-// Without shards, every miner computes an equal part of the batch, whatever its stake and its speed. With few shards,
-// some miners need no model and send no result. Other rules than D'Hondt's now and then give a whole shard to a tiny
-// miner, for which the round must then wait.
+// Lists numbers of shards for the batch of the task "timing"; only smaller ones if it already has shards. Without
+// shards, every miner computes an equal part of the batch, whatever its stake and its speed. With few shards, some
+// miners need no model and send no result.
 SettingValues shards_of_batch(const ExperimentConfig& config) {
   static const config::FieldOptions kFirst{
       .relief =
@@ -142,23 +177,29 @@ SettingValues shards_of_batch(const ExperimentConfig& config) {
   for (const auto& [name, per_miner] : kShardsPerMiner) {
     const double shards = round_shards(config, per_miner);
     if (written && shards >= static_cast<double>(*written)) continue;
-    SettingValue& value = values.emplace_back(
-        SettingValue{.name = name,
-                     .change = batch_in_shards(config, shards, written ? kFewer : kFirst),
-                     .role = has_single_chunks(config) ? DesignRole::trade_off : DesignRole::setting,
-                     .counted_changes = 1 + static_cast<double>(values.size()) / 4,
-                     .companions = {{{Setting::rounding, "D'Hondt"}}}});
+    // Try each number with D'Hondt's rule. Other rules now and then give a whole shard to a tiny miner, for which the
+    // round must then wait.
+    SettingValue value{.name = name,
+                       .change = batch_in_shards(config, shards, written ? kFewer : kFirst),
+                       .role = has_single_chunks(config) ? DesignRole::trade_off : DesignRole::setting,
+                       .counted_changes = 1 + static_cast<double>(values.size()) / 4,
+                       .companions = {{{Setting::rounding, "D'Hondt"}}}};
     if (written) value.relieves = {name_of(Limit::hub), name_of(Limit::links)};
-    if (!written && values.size() == 1)
+    // If the batch has no shards yet, try the most shards with work by speed too.
+    if (!written && values.empty())
       value.companions.push_back({{Setting::rounding, "D'Hondt"}, {Setting::weighting, "speed"}});
+    values.push_back(std::move(value));
   }
   return values;
 }
 
 // Returns the pointer of `match_speed` if it is off, and all miners make several local steps. Otherwise it is empty.
 std::string_view pointer_of_unmatched_steps(const ExperimentConfig& config) {
-  if (const tasks::TimingTask::Options* const timing = timing_of(config))
-    return timing->local_steps > 1 && !timing->match_speed ? "/task/match_speed" : "";
+  const tasks::TimingTask::Options* const timing = timing_of(config);
+  if (timing != nullptr) {
+    const bool is_unmatched = timing->local_steps > 1 && !timing->match_speed;
+    return is_unmatched ? "/task/match_speed" : "";
+  }
   const auto* const task = config.task.options_as<tasks::LearningTask::Options>();
   if (task == nullptr) return "";
   const auto* const averaging = task->training.options_as<learning::FederatedAveraging::Options>();
@@ -169,8 +210,9 @@ std::string_view pointer_of_unmatched_steps(const ExperimentConfig& config) {
 // Whether the work is divided in advance, and a round waits clearly longer for computing than it would if all miners
 // ended together.
 bool is_unevenly_divided(const ExperimentConfig& config, const Probe& base) {
-  if (config.task.make()->miners_hold_data() || config.protocol.is_asynchronous() || config.protocol.dispatch)
-    return false;
+  if (config.task.make()->miners_hold_data()) return false;
+  const bool is_divided_in_advance = !config.protocol.is_asynchronous() && !config.protocol.dispatch;
+  if (!is_divided_in_advance) return false;
   const double even_s = base.parallel_efficiency.value_or(0) * base.round_s.value_or(0);
   return base.wait_s("wait_compute_s") > kLeastGain * even_s;
 }
@@ -186,12 +228,18 @@ ImbalanceLimits imbalance_limits(const ExperimentConfig& config, const Probe& ba
 Change equal_shards(const ExperimentConfig& config) {
   static const config::FieldOptions kEqual{.relief = config::becomes("", kUnequalShardsLimit)};
   const auto* const task = config.task.options_as<tasks::SyntheticTask::Options>();
-  if (task == nullptr || tasks::length_rules_of(*task).work.is_constant()) return {};
+  if (task == nullptr) return {};
   const tasks::LengthRules rules = tasks::length_rules_of(*task);
+  if (rules.work.is_constant()) return {};
+
+  // Draw the lengths, and write their mean with the key that the config uses.
   const std::uint64_t shards = tasks::shards_of(*task, config.miner_count());
-  const double mean = tasks::draw_lengths(rules, shards, config.seed).work_flop.mean() / rules.flop_per_work;
-  std::vector<config::Override> set{{{"task", task->shard_time_s ? "shard_time" : "shard_work"}, with_digits(mean, 4)}};
-  if (!task->shards_per_miner) set.push_back({{"task", "shards"}, shards});  // A list may have given their number.
+  const double mean_flop = tasks::draw_lengths(rules, shards, config.seed).work_flop.mean();
+  const double mean_length = mean_flop / rules.flop_per_work;
+  const char* const key = task->shard_time_s ? "shard_time" : "shard_work";
+  std::vector<config::Override> set{{{"task", key}, with_digits(mean_length, 4)}};
+  // State the number of shards, because the list that is replaced may have given it.
+  if (!task->shards_per_miner) set.push_back({{"task", "shards"}, shards});
   return same_job(kEqual, std::move(set));
 }
 
@@ -199,12 +247,14 @@ SettingValues shard_values(const Draft& draft) {
   const ExperimentConfig& config = draft.written();
   const auto* const timing = timing_of(config);
   SettingValues values;
-  if (timing != nullptr && (timing->shards || timing->scaling == tasks::Scaling::strong))
-    values = shards_of_batch(config);
+  const bool has_batch_to_divide = timing != nullptr && (timing->shards || timing->scaling == tasks::Scaling::strong);
+  if (has_batch_to_divide) values = shards_of_batch(config);
   if (!is_unevenly_divided(config, draft.size().run)) return values;
+
+  // Add finer shards, which balance the work better.
   double counted_changes = 1;
   for (const std::uint64_t parts : {10U, 100U, 1000U}) {
-    // A queue would send a message for each of the finer shards.
+    // Try them without a queue, which would send a message for each.
     values.push_back({.name = fmt::format("{} times finer", parts),
                       .change = finer_shards(config, parts),
                       .role = DesignRole::trade_off,
@@ -221,7 +271,7 @@ SettingValues weighting_values(const Draft& draft) {
   const stake::AllocationConfig allocation = draft.written().allocation_or_default();
   if (!draft.has_shards() || !allocation.weighting.info().is_built_in) return {};
   const std::vector<NamedValues> roundings{{}, {{Setting::rounding, "D'Hondt"}}};
-  // If the miners are equally fast, the last two are equal, and the earlier one wins.
+  // List "equal" before "speed". If the miners are equally fast, these two tie, and the earlier one wins.
   SettingValues values{{.name = "stake", .change = other_weighting(allocation, kByStake, "stake"), .is_default = true},
                        {.name = "equal", .change = equal_work(allocation), .companions = roundings},
                        {.name = "speed", .change = work_by_speed(allocation), .companions = roundings}};
@@ -237,14 +287,14 @@ SettingValues rounding_values(const Draft& draft) {
   static const config::FieldOptions kSystematic{.relief = config::becomes("", kRoundingLimit)};
   const stake::AllocationConfig allocation = draft.written().allocation_or_default();
   if (!draft.has_shards() || !allocation.rule.info().is_built_in) return {};
-  // A few rounds may hide the rare, long round of the random rule, so the other one wins a tie.
+  // List D'Hondt's rule first, so that it wins a tie. A few rounds may hide the rare, long round of the random rule.
   return {{"D'Hondt", dhondt_rule(draft.written())},
           {.name = "systematic",
            .change = set_field<std::string_view>(kSystematic, "/allocation/type", allocation.rule.name(), "systematic"),
            .is_default = true}};
 }
 
-// Fewer steps on slower miners change what a model learns, so this is a trade-off.
+// Offers local steps that match the speeds. It is a trade-off, because fewer steps on slow miners change the model.
 SettingValues matched_step_values(const Draft& draft) {
   static const config::FieldOptions kMatched{
       .relief = config::becomes("", "slow miners", "Slower miners make fewer steps, so their data count less.")};

@@ -9,7 +9,8 @@ namespace stakemine::study {
 
 /// The changes that remove the two parts. Each is empty if it does not apply.
 struct ImbalanceLimits {
-  Change mismatch, rounding;
+  Change mismatch;
+  Change rounding;
 };
 [[nodiscard]] ImbalanceLimits imbalance_limits(const experiment::ExperimentConfig& config, const Probe& base);
 
