@@ -11,8 +11,8 @@ namespace stakemine::study {
 
 /// Holds what a miniature shows of a change.
 struct Preview {
-  double gain = 1;       ///< against the unchanged miniature
-  double most_gain = 1;  ///< at the real size, whose extremes can only be worse than those of the miniature
+  double gain = 1;      ///< against the unchanged miniature
+  double max_gain = 1;  ///< at the real size, whose extremes can only be worse than those of the miniature
 };
 
 class Comparison {
@@ -55,8 +55,8 @@ class Comparison {
   Evaluator* evaluator_;
   std::uint64_t nodes_;
   Probe base_;
-  // These two are those of gain().
-  Length length_ = Length::own;
+  // gain() uses runs of this length and fidelity.
+  Length length_ = Length::written;
   Fidelity fidelity_ = Fidelity::real;
 };
 

@@ -19,47 +19,94 @@ constexpr std::uint64_t kMaxSeedsOfPromise = 320;
 // So many seeds still give a useful interval.
 constexpr std::uint64_t kMinSeedsOfPromise = 3;
 
+// Whether the field is a time limit whose value is not fixed by FieldChange::set.
 bool can_be_lengthened(const FieldChange& field) {
   return is_time_limit(field) && field.set.empty();
 }
 
-// With a target, the time of the runs that miss it is shared among those that reach it.
+// Returns the time that each run adds to the promise: that of its rounds, or that to the target.
 std::vector<Observation> promised_times(const Promise& promise, const Scorer& scorer) {
+  const auto runs = static_cast<double>(promise.runs.size());
+  const auto successes = static_cast<double>(promise.reached);
   std::vector<Observation> times_s;
   for (const Probe& run : promise.runs) {
-    const double time_s = scorer.has_target() ? run.time_s * static_cast<double>(promise.runs.size()) /
-                                                    static_cast<double>(promise.reached)
-                                              : run.round_s.value_or(0);
-    times_s.push_back({time_s, times_s.size(), run.facts});
+    double time_s = run.round_s.value_or(0);
+    // Share the time of the runs that miss the target among those that reach it.
+    if (scorer.has_target()) time_s = run.time_s * runs / successes;
+    const std::size_t seed = times_s.size();
+    times_s.push_back({time_s, seed, run.facts});
   }
   return times_s;
 }
 
 bool is_imprecise(const FigureEstimate& time_s) {
-  constexpr double kPrecise = 0.05;
-  return time_s.interval && time_s.interval->high > (1 + kPrecise) * time_s.value;
+  constexpr double kMaxRelativeError = 0.05;
+  return time_s.interval && time_s.interval->high > (1 + kMaxRelativeError) * time_s.value;
 }
 
-// A promise has two constraints: its interval is within 25 %, and all its runs reach the target. It asks for more seeds
-// until the interval is within 5 %.
+// Sets the figures `reached` and `time_s` of a promise from its runs.
+// Returns the judge's sample, which has two constraints: the interval is within 25 %, and all runs reach the target.
 Sample sample_of_promise(Promise& promise, const Scorer& scorer) {
-  constexpr double kWide = 0.25, kMaxMessages = 4e5;
-  const std::uint64_t seeds = promise.runs.size();
-  promise.reached = static_cast<std::uint64_t>(
-      std::ranges::count_if(promise.runs, [](const Probe& run) { return run.time_to_target_s.has_value(); }));
+  constexpr double kMaxRelativeWidth = 0.25;
+  constexpr double kMaxMessages = 4e5;
+  const auto reaches_target = [](const Probe& run) { return run.time_to_target_s.has_value(); };
+  promise.reached = static_cast<std::uint64_t>(std::ranges::count_if(promise.runs, reaches_target));
   const std::vector<Observation> times_s = promised_times(promise, scorer);
   promise.time_s = estimate_figure({FigureKind::plain, {0, INFINITY}}, times_s);
-  const double mean_s = promise.time_s.value;
-  Constraint is_narrow{true, kWide * mean_s};
+
   Sample sample;
-  for (const Observation& one : times_s) {
-    is_narrow.margins.push_back((1 + kWide) * mean_s - one.value);
-    sample.runs.push_back(one.run);
+  const double mean_s = promise.time_s.value;
+  Constraint is_narrow{.holds = true, .slack = kMaxRelativeWidth * mean_s};
+  for (const Observation& time_s : times_s) {
+    is_narrow.margins.push_back((1 + kMaxRelativeWidth) * mean_s - time_s.value);
+    sample.runs.push_back(time_s.run);
   }
-  const bool needs_more = is_imprecise(promise.time_s) && seeds < kMaxNewSeeds &&
-                          static_cast<double>(seeds) * messages_of(promise.runs.front()) <= kMaxMessages;
-  if (needs_more) sample.fewest_seeds = seeds + 1;
-  sample.constraints = {is_narrow, {needs_more || !scorer.has_target() || promise.reached == seeds}};
+
+  // Ask for more seeds until the interval is within 5 %, as long as they are affordable.
+  const std::uint64_t seeds = promise.runs.size();
+  const double messages = static_cast<double>(seeds) * messages_of(promise.runs.front());
+  const bool can_afford_more = seeds < kMaxNewSeeds && messages <= kMaxMessages;
+  const bool needs_more = is_imprecise(promise.time_s) && can_afford_more;
+  if (needs_more) sample.min_seeds = seeds + 1;
+
+  // Let a missed target count only when no more seeds are asked for.
+  const bool misses_target = scorer.has_target() && promise.reached != seeds;
+  sample.constraints = {is_narrow, {.holds = needs_more || !misses_target}};
+  return sample;
+}
+
+// Gives a promise the figures that differ in its longer runs, and lowers its ruling if the time is among them.
+void note_drift_of_promise(const LongRun& longer, Promise& promise) {
+  promise.long_run_loss = longer.differing_value(longer.path_of_lost_work());
+  // The longer runs have the seeds of the curve, so their time counts only if it also differs from the promise.
+  const FigureEstimate& time_s = promise.time_s;
+  const double later_s = longer.differing_value("round_s").value_or(time_s.value);
+  const bool differs_notably = std::abs(later_s - time_s.value) > kNotableDrift * time_s.value;
+  const bool is_within_interval = time_s.interval && time_s.interval->contains(later_s);
+  if (!differs_notably || is_within_interval) return;
+  promise.long_run_s = later_s;
+  promise.ruling = std::min(promise.ruling, Ruling::transient);
+}
+
+// Whether the work that a change loses differs much between the seeds. \param pairs at least one.
+bool has_uneven_added_loss(const std::vector<ProbePair>& pairs) {
+  const auto added_loss = [](const ProbePair& pair) { return pair.second.loss - pair.first.loss; };
+  const auto [best, worst] = std::ranges::minmax(pairs, {}, added_loss);
+  return added_loss(worst) > std::max(0.0, added_loss(best)) + kNotableLoss / 2;
+}
+
+// Returns the judge's sample of an advice, which has two constraints: it achieves an aim, and it does no harm.
+Sample sample_of_advice(const std::vector<ProbePair>& pairs, const Change& change) {
+  bool does_harm = false;
+  if (changes_design(change)) {
+    does_harm = loses_work(pairs) || learns_less(pairs);
+  } else {
+    does_harm = gives_up_sooner(pairs);
+  }
+  Sample sample{.constraints = {best_aim(pairs).second, {.holds = !does_harm}}};
+  for (const ProbePair& pair : pairs) sample.runs.push_back(pair.second.facts);
+  // Ask for all seeds if the loss varies. A time limit or a quorum may cut off much work only under a rare seed.
+  if (has_uneven_added_loss(pairs)) sample.min_seeds = kMaxNewSeeds;
   return sample;
 }
 
@@ -72,21 +119,26 @@ class Evaluator::ChangeTest final : public CandidateSource {
   /// Measures the present change. It may set `is_tight`.
   using Question = std::function<std::optional<Sample>(SeedRange)>;
 
-  /// \param messages of one run. \param most_seeds unless the budget allows fewer.
+  /// \param messages of one run. \param max_seeds unless the budget allows fewer.
   ChangeTest(Evaluator& evaluator, std::uint64_t nodes, Change& change, SeedRange first, double messages,
-             std::uint64_t most_seeds)
+             std::uint64_t max_seeds)
       : evaluator_(evaluator), nodes_(nodes), change_(change), seeds_(first) {
-    const double most_messages = is_large(evaluator.study_) ? evaluator.budget().of_extras() : kMaxAssignments;
-    const auto affordable = static_cast<std::uint64_t>(std::min(most_messages, kMaxAssignments) / messages);
-    rules_ = {.is_stochastic = !evaluator.is_exact(nodes, change, Fidelity::real),
-              .tests_margin = std::ranges::any_of(change, is_time_limit) && can_be_slowed(evaluator.study_.base()),
-              .most_seeds = seeds_.count == 1 ? 1 : std::max(seeds_.count, std::min(most_seeds, affordable)),
-              .is_at_boundary = false};
+    rules_.is_stochastic = !evaluator.is_exact(nodes, change, Fidelity::real);
+    rules_.tests_margin = std::ranges::any_of(change, is_time_limit) && can_be_slowed(evaluator.study_.base());
+    rules_.is_at_boundary = false;
+
+    // Let the judge add seeds within the budget, unless the test begins with a single one.
+    double max_messages = kMaxAssignments;
+    if (is_large(evaluator.study_)) max_messages = std::min(evaluator.budget().of_extras(), kMaxAssignments);
+    const auto affordable_seeds = static_cast<std::uint64_t>(max_messages / messages);
+    const std::uint64_t allowed_seeds = std::min(max_seeds, affordable_seeds);
+    rules_.max_seeds = seeds_.count == 1 ? 1 : std::max(seeds_.count, allowed_seeds);
   }
 
   [[nodiscard]] Ruling decide(Question question) {
     question_ = std::move(question);
-    return Judge{}.decide(*this, seeds_) ? ruling_ : Ruling::untested;
+    const bool has_all_runs = Judge{}.decide(*this, seeds_);
+    return has_all_runs ? ruling_ : Ruling::untested;
   }
   JudgeRules rules() override { return rules_; }
 
@@ -97,26 +149,38 @@ class Evaluator::ChangeTest final : public CandidateSource {
 
   std::optional<Sample> measure(SeedRange seeds, Hardware hardware) override {
     STAKEMINE_ASSERT(!evaluator_.has_chosen_with(seeds), "no seed that confirms a change has chosen it");
-    const std::uint64_t missing = evaluator_.probes_.missing();
+    const std::uint64_t missing_before = evaluator_.probes_.missing();
     std::optional<Sample> sample = question_(seeds);
-    const SeedRange of_margin{seeds.first, rules_.is_stochastic ? seeds_.count : 1};
-    const double kept = sample && hardware != Hardware::as_described
-                            ? evaluator_.share_kept_on(hardware, nodes_, change_, of_margin)
-                            : 1;
-    if (!sample || evaluator_.probes_.missing() > missing) return std::nullopt;
-    const double slack = kept - (1 - kLossOnSlowerHardware);
-    sample->constraints.push_back({slack >= 0, slack});
+    if (!sample) return std::nullopt;
+
+    // Measure the work that other hardware keeps, under as many seeds as the test began with.
+    double kept_work = 1;
+    if (hardware != Hardware::as_described) {
+      const SeedRange seeds_of_margin{seeds.first, rules_.is_stochastic ? seeds_.count : 1};
+      kept_work = evaluator_.share_kept_on(hardware, nodes_, change_, seeds_of_margin);
+    }
+    const bool lacks_runs = evaluator_.probes_.missing() > missing_before;
+    if (lacks_runs) return std::nullopt;
+    const double slack = kept_work - (1 - kLossOnSlowerHardware);
+    sample->constraints.push_back({.holds = slack >= 0, .slack = slack});
     return sample;
   }
 
+  // Lengthens the time limits, if they are the reason why the change has failed.
   bool fall_back() override {
     constexpr int kMaxSteps = 4;
     if (std::ranges::none_of(change_, can_be_lengthened) || steps_ == kMaxSteps) return false;
-    if (!is_tight && ruling_ != Ruling::no_margin) return false;
+    const bool has_short_limits = is_tight || ruling_ == Ruling::no_margin;
+    if (!has_short_limits) return false;
     ++steps_;
-    for (FieldChange& one : change_)
-      if (can_be_lengthened(one))
-        one.target = is_tight ? round_number(step_at_most(2 * one.target)) : with_margin(PlanGoal::least, one.target);
+    for (FieldChange& field : change_) {
+      if (!can_be_lengthened(field)) continue;
+      if (is_tight) {
+        field.target = round_number(step_at_most(2 * field.target));
+      } else {
+        field.target = with_margin(PlanGoal::least, field.target);
+      }
+    }
     return true;
   }
 
@@ -127,7 +191,7 @@ class Evaluator::ChangeTest final : public CandidateSource {
   JudgeRules rules_;
   Question question_;
   Ruling ruling_ = Ruling::untested;
-  int steps_ = 0;
+  int steps_ = 0;  // how often the time limits were lengthened
 };
 
 Extent Evaluator::extent_of_confirmation(std::uint64_t nodes, const Change& change, Length length) {
@@ -135,101 +199,109 @@ Extent Evaluator::extent_of_confirmation(std::uint64_t nodes, const Change& chan
 }
 
 Promise Evaluator::promise(std::uint64_t nodes, Change change) {
+  // Choose the seeds and the rounds, and estimate the messages of such a run from the miniature.
   Promise promise{nodes, std::move(change)};
   const std::optional<Probe> first = first_run(nodes, promise.change, Length::screening, Fidelity::miniature);
   if (!first) return promise;
   promise.extent = extent_of_confirmation(nodes, promise.change, Length::whole);
-  Probe whole = *first;
-  if (!keeps_rounds_) whole.rounds = static_cast<double>(promise.extent.rounds);
-  ChangeTest test{*this, nodes, promise.change, promise.extent.seeds, messages_of(whole), kMaxSeedsOfPromise};
-  promise.ruling = test.decide([&](SeedRange seeds) -> std::optional<Sample> {
+  Probe whole_run = *first;
+  if (!keeps_rounds_) whole_run.rounds = static_cast<double>(promise.extent.rounds);
+
+  // Let the judge rule. The promise keeps the runs of its last sample.
+  const auto measure = [&](SeedRange seeds) -> std::optional<Sample> {
     promise.extent.seeds = seeds;
     promise.runs = run(nodes, promise.change, promise.extent);
     if (std::isinf(scorer_.effective_time(promise.runs))) return std::nullopt;
     return sample_of_promise(promise, scorer_);
-  });
+  };
+  ChangeTest test{*this, nodes, promise.change, promise.extent.seeds, messages_of(whole_run), kMaxSeedsOfPromise};
+  promise.ruling = test.decide(measure);
   if (promise.ruling == Ruling::untested) return {};
-  if (promise.extent.seeds.count == 1 && test.rules().is_stochastic)
-    promise.ruling = std::min(promise.ruling, Ruling::by_chance);
-  // A few runs may all have escaped the long waits that faults cause. If these vary at all, they confirm nothing.
+
+  // Lower the ruling if the seeds are too few. A few runs may all have escaped the long waits that faults cause, so
+  // they confirm nothing if their times vary.
+  const bool has_one_random_run = promise.extent.seeds.count == 1 && test.rules().is_stochastic;
   const bool has_few_seeds = promise.extent.seeds.count < study_.repetitions(nodes);
   promise.lacks_seeds = has_few_seeds && study_.base().faults.any() && is_imprecise(promise.time_s);
-  if (promise.lacks_seeds) promise.ruling = std::min(promise.ruling, Ruling::by_chance);
+  if (has_one_random_run || promise.lacks_seeds) promise.ruling = std::min(promise.ruling, Ruling::by_chance);
 
-  // The longer runs have the seeds of the curve, so they count only if they also differ from the promise.
   promise.longer = longer_runs(nodes, promise.change);
-  const std::shared_ptr<const LongRun>& longer = promise.longer;
-  if (longer == nullptr) return promise;
-  promise.long_run_loss = longer->differing_value(longer->path_of_lost_work());
-  const FigureEstimate& time_s = promise.time_s;
-  const double later_s = longer->differing_value("round_s").value_or(time_s.value);
-  if (std::abs(later_s - time_s.value) > kNotableDrift * time_s.value &&
-      !(time_s.interval && time_s.interval->contains(later_s))) {
-    promise.long_run_s = later_s;
-    promise.ruling = std::min(promise.ruling, Ruling::transient);
-  }
+  if (promise.longer != nullptr) note_drift_of_promise(*promise.longer, promise);
   return promise;
 }
 
 std::vector<Probe> Evaluator::beside(const Promise& promise, const Change& change, std::uint64_t seeds) {
-  return run(promise.nodes, change, {{promise.extent.seeds.first, seeds}, promise.extent.rounds});
+  const Extent extent{{promise.extent.seeds.first, seeds}, promise.extent.rounds};
+  return run(promise.nodes, change, extent);
 }
 
 // Returns whether the gain of a change is more than an effect of the warm-up. `remedy` gets the figures that differ in
 // longer runs.
 bool Evaluator::keeps_gain(std::uint64_t nodes, const Change& change, Remedy& remedy) {
-  const auto longer =
-      map_together(std::array{Change{}, change}, [&](const Change& one) { return longer_runs(nodes, one); });
-  const auto& [before, after] = std::tie(longer[0], longer[1]);
-  if (after != nullptr && !lasts_in_longer_runs(*before, *after, remedy)) return false;
+  const auto longer_runs_with = [&](const Change& variant) { return longer_runs(nodes, variant); };
+  const auto longer = map_together(std::array{Change{}, change}, longer_runs_with);
+  const std::shared_ptr<const LongRun>& before = longer[0];
+  const std::shared_ptr<const LongRun>& after = longer[1];
+  if (after != nullptr) {
+    const bool lasts = lasts_in_longer_runs(*before, *after, remedy);
+    if (!lasts) return false;
+  }
   if (has_tested_warm_up(before) && has_tested_warm_up(after)) return true;
-  const Probe base = first_run(nodes, {}, Length::own).value_or(Probe{});
-  return base.target_figure ||
-         (!base.is_decided_by_start && !first_run(nodes, change, Length::own).value_or(base).is_decided_by_start);
+
+  // Without whole longer runs, accept runs with a target, and runs whose figures do not depend on their start.
+  const Probe unchanged = first_run(nodes, {}, Length::written).value_or(Probe{});
+  if (unchanged.target_figure) return true;
+  if (unchanged.is_decided_by_start) return false;
+  const Probe changed = first_run(nodes, change, Length::written).value_or(unchanged);
+  return !changed.is_decided_by_start;
 }
 
-// The first seed has the config's rounds, because advice.json replays it.
 double Evaluator::messages_to_confirm(std::uint64_t nodes, const Change& change) {
-  const Extent extent = extent_of_confirmation(nodes, change, Length::own);
-  const std::uint64_t of_new_seeds = study_.repetitions(nodes) == 1 ? 0 : extent.seeds.count * extent.rounds;
-  return messages_of_round(nodes, change) * static_cast<double>(rounds(Length::own) + of_new_seeds);
+  const Extent extent = extent_of_confirmation(nodes, change, Length::written);
+  const bool has_one_seed = study_.repetitions(nodes) == 1;
+  const std::uint64_t rounds_of_new_seeds = has_one_seed ? 0 : extent.seeds.count * extent.rounds;
+  // Add the first seed with all the config's rounds, because advice.json replays it.
+  const std::uint64_t all_rounds = rounds(Length::written) + rounds_of_new_seeds;
+  return messages_of_round(nodes, change) * static_cast<double>(all_rounds);
 }
 
-// An advice has two constraints: it achieves an aim, and it does no harm. A size with one repetition has no new seeds.
 std::optional<Remedy> Evaluator::confirm(std::uint64_t nodes, Change& change, Evidence evidence) {
-  const std::optional<Probe> base = first_run(nodes, {}, Length::own), first = first_run(nodes, change, Length::own);
+  const std::optional<Probe> base = first_run(nodes, {}, Length::written);
+  const std::optional<Probe> first = first_run(nodes, change, Length::written);
   if (!base || !first) return std::nullopt;
+
+  // Choose the seeds and the rounds. A size with one repetition has no new seeds, so its first seed is tested.
   const bool has_one_seed = study_.repetitions(nodes) == 1;
-  const Extent extent = has_one_seed ? Extent{unused_seeds(nodes), rounds(Length::own)}
-                                     : extent_of_confirmation(nodes, change, Length::own);
+  Extent extent{unused_seeds(nodes), rounds(Length::written)};
+  if (!has_one_seed) extent = extent_of_confirmation(nodes, change, Length::written);
   const double messages =
-      messages_of(*first) * static_cast<double>(extent.rounds) / static_cast<double>(rounds(Length::own));
-  ChangeTest test{*this, nodes, change, extent.seeds, messages, evidence == Evidence::longer_runs ? kMaxNewSeeds : 0};
+      messages_of(*first) * static_cast<double>(extent.rounds) / static_cast<double>(rounds(Length::written));
+  const std::uint64_t max_seeds = evidence == Evidence::longer_runs ? kMaxNewSeeds : 0;
+
+  // Let the judge rule. `tested` keeps the runs of its last sample.
+  ChangeTest test{*this, nodes, change, extent.seeds, messages, max_seeds};
   std::vector<ProbePair> tested;
-  const Ruling ruling = test.decide([&](SeedRange seeds) -> std::optional<Sample> {
+  const auto measure = [&](SeedRange seeds) -> std::optional<Sample> {
     tested = pairs(nodes, change, {has_one_seed ? SeedRange{} : seeds, extent.rounds});
     if (tested.empty()) return std::nullopt;
-    // A time limit or a quorum may cut off much work only under a rare seed.
-    const auto added_loss = [](const ProbePair& pair) { return pair.second.loss - pair.first.loss; };
-    const auto [least, most] = std::ranges::minmax(tested, {}, added_loss);
     test.is_tight = loses_work(tested);
-    const bool does_harm =
-        changes_design(change) ? test.is_tight || study::learns_less(tested) : gives_up_sooner(tested);
-    Sample sample{{best_aim(tested).second, {!does_harm}}};
-    for (const ProbePair& pair : tested) sample.runs.push_back(pair.second.facts);
-    if (added_loss(most) > std::max(0.0, added_loss(least)) + kNotableLoss / 2) sample.fewest_seeds = kMaxNewSeeds;
-    return sample;
-  });
-  // If the budget has allowed too few seeds to decide, the advice is listed as not confirmed.
-  if (ruling < (test.rules().most_seeds < kMaxNewSeeds ? Ruling::by_chance : Ruling::rare_fault)) return std::nullopt;
+    return sample_of_advice(tested, change);
+  };
+  const Ruling ruling = test.decide(measure);
+  // Keep an inconclusive advice only if the budget has allowed too few seeds to decide. It is listed as not confirmed.
+  const bool has_few_seeds = test.rules().max_seeds < kMaxNewSeeds;
+  const Ruling min_ruling = has_few_seeds ? Ruling::by_chance : Ruling::rare_fault;
+  if (ruling < min_ruling) return std::nullopt;
 
   Remedy remedy = remedy_of_means(tested, nodes);
   remedy.check->new_seeds = has_one_seed ? 0 : tested.size();
-  // An option that the new seeds leave unconfirmed is shown beside the others, so it needs the same longer runs.
-  const bool lasts = !has_one_seed && (evidence == Evidence::new_seeds || keeps_gain(nodes, change, remedy));
+  // Make the longer runs even if the new seeds leave the advice unconfirmed, because it is shown beside the others.
+  bool lasts = !has_one_seed;
+  if (lasts && evidence == Evidence::longer_runs) lasts = keeps_gain(nodes, change, remedy);
   remedy.check->is_confirmed = lasts && ruling == Ruling::confirmed;
   remedy.set = overrides_of(change);
-  add_first_seed({*base, first_run(nodes, change, Length::own).value_or(*base)}, remedy);
+  // Ask for the first seed again, because the test may have lengthened the time limits of the change.
+  add_first_seed({*base, first_run(nodes, change, Length::written).value_or(*base)}, remedy);
   return remedy;
 }
 

@@ -43,7 +43,7 @@ SettingMenu* Designs::menu(std::uint64_t nodes) {
   if (menus_.contains(nodes)) return &menus_.at(nodes);
   // The settings need a run as written. For a large listed size, take that of the curve, which exists already.
   const bool uses_curve = evaluator_.has_miniature(nodes) && std::ranges::count(study().sizes(), nodes) > 0;
-  const std::optional<Probe> run = evaluator_.first_run(nodes, {}, uses_curve ? Length::own : Length::screening);
+  const std::optional<Probe> run = evaluator_.first_run(nodes, {}, uses_curve ? Length::written : Length::screening);
   if (!run) return nullptr;
   experiment::ExperimentConfig config = base_of_size(study(), nodes);
   Change reliefs = reliefs_of(config);
@@ -119,10 +119,10 @@ Screened Designs::under_first_seed(const ScaleDesign& design, const ScaleDesign&
   return with_times(design, {*run}, start);
 }
 
-// If runs are dear, only the neighbours that gain under the first seed get a second one.
+// If runs are slow, only the neighbours that gain under the first seed get a second one.
 std::vector<Neighbour> Designs::worth_screening(const Screened& from, const ScaleDesign& start,
                                                 std::vector<Neighbour> neighbours) {
-  if (!evaluator_.has_dear_runs() || from.runs.empty()) return neighbours;
+  if (!evaluator_.has_slow_runs() || from.runs.empty()) return neighbours;
   const Screened before = under_first_seed(from.design, start);
   const auto gains = [&](const Screened& after) {
     if (after.runs.empty()) return false;

@@ -13,31 +13,38 @@ namespace stakemine::study {
 namespace {
 
 // A run of the climb and of the race should have at most so many messages.
-constexpr double kMessagesOfScreening = 2e4, kMessagesOfRace = 1e5;
+constexpr double kMessagesOfScreening = 2e4;
+constexpr double kMessagesOfRace = 1e5;
 // The seeds of races and of the veto lie so far behind those of the curve that no promise reaches them.
 constexpr std::uint64_t kDistantSeeds = 10'000;
 constexpr double kNoDeadlineS = 1e7;
 
 std::optional<consensus::RatingOptions> ratings_of(const experiment::ExperimentConfig& config) {
-  return config.consensus ? config.consensus.make()->ratings() : std::nullopt;
+  if (!config.consensus) return std::nullopt;
+  return config.consensus.make()->ratings();
 }
 
-// Returns how many rounds or seeds of so many messages fit.
-std::uint64_t count_within(double most_messages, double messages, std::uint64_t fewest, std::uint64_t most) {
-  const double fitting = std::min(static_cast<double>(most), most_messages / std::max(1.0, messages));
-  return std::min(most, std::max(fewest, static_cast<std::uint64_t>(fitting)));
+// Returns how many rounds or seeds, each with `messages`, fit into `max_messages`. The result is raised to `min_count`,
+// and then lowered to `max_count`.
+std::uint64_t count_within(double max_messages, double messages, std::uint64_t min_count, std::uint64_t max_count) {
+  const double fitting = std::min(static_cast<double>(max_count), max_messages / std::max(1.0, messages));
+  const std::uint64_t count = std::max(min_count, static_cast<std::uint64_t>(fitting));
+  return std::min(max_count, count);
 }
 
 // Whether the first rounds of a run can stand for all of them.
 bool is_like_whole_run(const std::optional<Probe>& start, const Probe& whole) {
-  constexpr double kSameRound = 1.25, kSameUsefulShare = 0.02;
+  constexpr double kMaxRatioOfRounds = 1.25;
+  constexpr double kMaxDifferenceOfUsefulShares = 0.02;
   if (!start || !start->round_s || !whole.round_s || start->work <= 0) return false;
   const auto [shorter, longer] = std::minmax(*start->round_s, *whole.round_s);
-  return longer <= kSameRound * shorter && std::abs(start->useful_share - whole.useful_share) <= kSameUsefulShare;
+  const bool has_similar_rounds = longer <= kMaxRatioOfRounds * shorter;
+  const bool has_similar_loss = std::abs(start->useful_share - whole.useful_share) <= kMaxDifferenceOfUsefulShares;
+  return has_similar_rounds && has_similar_loss;
 }
 
 std::vector<config::Override> without_faults(std::vector<config::Override> set) {
-  std::erase_if(set, [](const config::Override& one) { return one.path.front() == "faults"; });
+  std::erase_if(set, [](const config::Override& change) { return change.path.front() == "faults"; });
   set.push_back({{"faults"}, config::Value::make_object()});
   return set;
 }
@@ -46,10 +53,11 @@ bool has_cheats(const experiment::ExperimentConfig& config) {
   return std::ranges::any_of(config.miners, [](const auto& group) { return !group.behavior.make()->is_honest(); });
 }
 
-// A run without a result has lost all its work.
+// Returns the stand-in for a run without a result, which has lost all its work.
 Probe failed_run() {
   Probe failed;
-  failed.lost_share = failed.loss = 1;
+  failed.lost_share = 1;
+  failed.loss = 1;
   failed.useful_share = 0;
   return failed;
 }
@@ -66,31 +74,50 @@ Evaluator::Evaluator(const ScaleStudy& study, Probes& probes, std::uint64_t larg
       keeps_rounds_(depends_on_rounds(study.base())),
       has_alike_rounds_(has_alike_rounds(base_of_size(study, largest))),
       has_cheats_(has_cheats(study.base())) {
-  constexpr std::uint64_t kPatience = 16;
+  constexpr std::uint64_t kRoundsFactorForTarget = 16;
   const std::optional<Probe> base = probes.run({.nodes = largest});
   if (!base) return;
-  if (scorer_.has_target() && !keeps_rounds_ && probes.run({largest, 0, with_rounds({}, kPatience * whole_rounds_)}))
-    whole_rounds_ *= kPatience;
+
+  // Allow more rounds to reach a target, if a run with so many has a result.
+  if (scorer_.has_target() && !keeps_rounds_) {
+    const std::uint64_t more_rounds = kRoundsFactorForTarget * whole_rounds_;
+    const bool has_result = probes.run({largest, 0, with_rounds({}, more_rounds)}).has_value();
+    if (has_result) whole_rounds_ = more_rounds;
+  }
   trains_model_ = base->measure != experiment::Measure::time;
-  choose_short_runs(first_run(largest, {}, Length::own, Fidelity::miniature).value_or(*base));
-  keeps_rounds_ = keeps_rounds_ || scorer_.has_target() || study.base().stop_when;
+  const std::optional<Probe> miniature = first_run(largest, {}, Length::written, Fidelity::miniature);
+  choose_short_runs(miniature.value_or(*base));
+
+  // From here on, keep the rounds of runs that stop by themselves too. Length::timing may still shorten them.
+  if (scorer_.has_target() || study.base().stop_when) keeps_rounds_ = true;
 }
 
-// The first round sends a model uncompressed, and the first updates of an asynchronous run are those of the fastest.
-// The hundreds of miners of a miniature meet in one round what a small network meets in several.
+// Sets `has_slow_runs_`, and lowers `timing_rounds_` to as few rounds as can stand for the whole run `base`.
 void Evaluator::choose_short_runs(const Probe& base) {
   constexpr double kMessagesOfGuidedMiner = 24;
   constexpr std::uint64_t kMinUnlikeRounds = 5;
-  const double messages =
-      std::max(base.messages, std::min(2 * base.shards, kMessagesOfGuidedMiner * static_cast<double>(largest_)));
-  has_dear_runs_ = trains_model_ || messages * base.rounds.value_or(1) > kMessagesOfScreening;
+  // Estimate the messages of a round, also for a design that adds a queue.
+  const double messages_of_queue = std::min(2 * base.shards, kMessagesOfGuidedMiner * static_cast<double>(largest_));
+  const double messages = std::max(base.messages, messages_of_queue);
+  has_slow_runs_ = trains_model_ || messages * base.rounds.value_or(1) > kMessagesOfScreening;
+
+  // Never shorten an asynchronous run, because its first updates are those of the fastest miners.
   if (keeps_rounds_ || study_.base().protocol.is_asynchronous()) return;
-  const std::uint64_t fewest = has_alike_rounds_ || has_miniature(largest_) ? 1 : kMinUnlikeRounds;
-  std::uint64_t rounds = count_within(trains_model_ ? 0 : kMessagesOfScreening, messages, fewest, timing_rounds_);
-  const auto start = [&] {
-    return probes_.run({largest_, 0, with_rounds({}, rounds), Hardware::as_described, Fidelity::miniature});
-  };
-  while (rounds < timing_rounds_ && !is_like_whole_run(start(), base)) rounds *= 4;
+
+  // Begin with the affordable rounds. One may be enough for a miniature, whose hundreds of miners meet in one round
+  // what a small network meets in several.
+  const bool may_use_one_round = has_alike_rounds_ || has_miniature(largest_);
+  const std::uint64_t min_rounds = may_use_one_round ? 1 : kMinUnlikeRounds;
+  const double max_messages = trains_model_ ? 0 : kMessagesOfScreening;
+  std::uint64_t rounds = count_within(max_messages, messages, min_rounds, timing_rounds_);
+
+  // Add rounds until they are like the whole run. The first round may differ, because it sends a model uncompressed.
+  while (rounds < timing_rounds_) {
+    const std::optional<Probe> start =
+        probes_.run({largest_, 0, with_rounds({}, rounds), Hardware::as_described, Fidelity::miniature});
+    if (is_like_whole_run(start, base)) break;
+    rounds *= 4;
+  }
   timing_rounds_ = std::min(timing_rounds_, rounds);
 }
 
@@ -98,37 +125,51 @@ std::uint64_t Evaluator::miners_of_miniature(std::uint64_t nodes) {
   return probes_.simulated_miners({.nodes = nodes, .fidelity = Fidelity::miniature});
 }
 
+// Estimates the messages of a round at the real size from the miniature. Returns 0 if that has no result.
 double Evaluator::messages_of_round(std::uint64_t nodes, const Change& change) {
-  return first_run(nodes, change, Length::screening, Fidelity::miniature).value_or(Probe{}).messages;
+  const std::optional<Probe> first = first_run(nodes, change, Length::screening, Fidelity::miniature);
+  return first ? first->messages : 0;
 }
 
-// The miniature shows how many of the first rounds stand for all. It cannot do so under faults, which build up in a run
-// and may not strike it at all. A price is that of a whole run.
+// Returns how many of the first rounds stand for a whole run, but at least the affordable ones.
 std::uint64_t Evaluator::fewest_rounds(std::uint64_t nodes, const Change& change, std::uint64_t affordable) {
-  constexpr double kSameCost = 1.05;
-  const auto cost = [&](std::uint64_t rounds) {
-    return scorer_.effective_time(run(nodes, change, {{0, kSearchSeeds}, rounds, Fidelity::miniature}));
-  };
+  constexpr double kMaxRatioOfTimes = 1.05;
+  // Keep all rounds if the config has prices, because a cost is that of a whole run. Keep them under faults too, which
+  // build up in a run and may not strike the miniature at all.
   if (study_.base().prices || study_.base().faults.any()) return std::max(affordable, whole_rounds_);
+
+  // Double the rounds until the miniature has about the same effective time as in a whole run.
+  const auto effective_time_in = [&](std::uint64_t rounds) {
+    const Extent extent{{0, kSearchSeeds}, rounds, Fidelity::miniature};
+    return scorer_.effective_time(run(nodes, change, extent));
+  };
   std::uint64_t rounds = affordable;
-  for (; rounds < whole_rounds_; rounds = std::min(2 * rounds, whole_rounds_))
-    if (std::abs(std::log(cost(rounds) / cost(whole_rounds_))) <= std::log(kSameCost)) break;
+  while (rounds < whole_rounds_) {
+    const double ratio = effective_time_in(rounds) / effective_time_in(whole_rounds_);
+    if (std::abs(std::log(ratio)) <= std::log(kMaxRatioOfTimes)) break;
+    rounds = std::min(2 * rounds, whole_rounds_);
+  }
   return rounds;
 }
 
-Extent Evaluator::within_budget(std::uint64_t nodes, const Change& change, Extent wanted, std::uint64_t fewest_seeds) {
+Extent Evaluator::within_budget(std::uint64_t nodes, const Change& change, Extent wanted, std::uint64_t min_seeds) {
   if (!has_miniature(nodes)) return wanted;
-  const double messages = messages_of_round(nodes, change), most = budget().of_sample();
+  const double round_messages = messages_of_round(nodes, change);
+  const double max_messages = budget().of_sample();
+
   const auto seeds = static_cast<double>(std::min(wanted.seeds.count, study_.repetitions(nodes)));
-  wanted.rounds = fewest_rounds(nodes, change, count_within(most, seeds * messages, 1, wanted.rounds));
-  wanted.seeds.count =
-      count_within(most, static_cast<double>(wanted.rounds) * messages, fewest_seeds, wanted.seeds.count);
+  const std::uint64_t affordable_rounds = count_within(max_messages, seeds * round_messages, 1, wanted.rounds);
+  wanted.rounds = fewest_rounds(nodes, change, affordable_rounds);
+
+  const double run_messages = static_cast<double>(wanted.rounds) * round_messages;
+  wanted.seeds.count = count_within(max_messages, run_messages, min_seeds, wanted.seeds.count);
   return wanted;
 }
 
 std::uint64_t Evaluator::rounds(Length length) const {
-  if (length == Length::own) return study_.base().rounds;
-  return length == Length::whole || (length == Length::screening && keeps_rounds_) ? whole_rounds_ : timing_rounds_;
+  if (length == Length::written) return study_.base().rounds;
+  const bool needs_whole_run = length == Length::whole || (length == Length::screening && keeps_rounds_);
+  return needs_whole_run ? whole_rounds_ : timing_rounds_;
 }
 
 SeedRange Evaluator::seeds_of_race(std::uint64_t count) const {
@@ -139,14 +180,17 @@ SeedRange Evaluator::seeds_of_veto(std::uint64_t count) const {
   return {seeds_of_race(0).first + kDistantSeeds, count};
 }
 
+// Returns the seeds that confirm a change. They follow those with which the search has chosen it.
 SeedRange Evaluator::unused_seeds(std::uint64_t nodes) const {
   return {kSearchSeeds, study_.repetitions(nodes)};
 }
 
+// Whether the range has a seed with which the climb, a race or a veto may have chosen a change.
 bool Evaluator::has_chosen_with(SeedRange seeds) const {
   return seeds.first < kSearchSeeds || seeds.end() > seeds_of_race(0).first;
 }
 
+// Returns the overrides of a change, with one for the rounds if these differ from the config's.
 std::vector<config::Override> Evaluator::with_rounds(const Change& change, std::uint64_t rounds) const {
   std::vector<config::Override> set = overrides_of(change);
   if (rounds != study_.base().rounds) set.push_back({{"rounds"}, rounds});
@@ -154,56 +198,70 @@ std::vector<config::Override> Evaluator::with_rounds(const Change& change, std::
 }
 
 std::optional<Probe> Evaluator::first_run(std::uint64_t nodes, const Change& change, Length length, Fidelity fidelity) {
-  return try_seeds(nodes, change, {{}, rounds(length), fidelity}).front();
+  const Extent first_seed{SeedRange{}, rounds(length), fidelity};
+  return try_seeds(nodes, change, first_seed).front();
 }
 
-// Only the first seed tells it. A change may add draws, such as the lots among miners that are free at once.
+// Whether all seeds give the same result. Only a run under the first seed tells this, because a change may add random
+// draws, such as the lots among miners that are free at once.
 bool Evaluator::is_exact(std::uint64_t nodes, const Change& change, Fidelity fidelity) {
-  const auto has_no_draws = [&](Fidelity one) {
-    const std::optional<Probe> first = first_run(nodes, change, Length::screening, one);
+  const auto has_no_draws = [&](Fidelity network) {
+    const std::optional<Probe> first = first_run(nodes, change, Length::screening, network);
     return first && !first->facts.has_random_draws;
   };
   return !trains_model_ && has_no_draws(Fidelity::miniature) && has_no_draws(fidelity);
 }
 
+// Returns an entry for each seed, which is absent if its run has no result.
 std::vector<std::optional<Probe>> Evaluator::try_seeds(std::uint64_t nodes, const Change& change, Extent extent) {
-  const bool needs_one = extent.seeds.end() > 1 && is_exact(nodes, change, extent.fidelity);
-  const SeedRange seeds = needs_one ? SeedRange{} : extent.seeds;
-  std::vector<ProbeRequest> batch;
+  // Simulate only the first seed if the seed does not matter.
+  const bool first_seed_suffices = extent.seeds.end() > 1 && is_exact(nodes, change, extent.fidelity);
+  const SeedRange seeds = first_seed_suffices ? SeedRange{} : extent.seeds;
   const std::vector<config::Override> set = with_rounds(change, extent.rounds);
+  std::vector<ProbeRequest> batch;
   for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed)
     batch.push_back({nodes, seed, set, Hardware::as_described, extent.fidelity, extent.order});
   probes_.prepare(batch);
+
+  // Collect the results, and note a design that does not fit into the memory.
   std::vector<std::optional<Probe>> runs;
   for (const ProbeRequest& request : batch) {
     runs.push_back(probes_.run(request));
-    if (probes_.has_lacked_memory(request))
-      too_large_[{nodes, text_of_changes(overrides_of(change))}] = {nodes, overrides_of(change)};
+    if (!probes_.has_lacked_memory(request)) continue;
+    std::vector<config::Override> overrides = overrides_of(change);
+    Untried& untried = too_large_[{nodes, text_of_changes(overrides)}];
+    untried = {nodes, std::move(overrides)};
   }
+  // Let the first run stand for the seeds that were not simulated.
   runs.resize(extent.seeds.count, std::optional{runs.front()});
   return runs;
 }
 
+// Returns a run for each seed, or none if one fails.
 std::vector<Probe> Evaluator::run(std::uint64_t nodes, const Change& change, Extent extent) {
-  const std::uint64_t count = extent.seeds.count;
-  if (study_.repetitions(probes_.simulated_miners({.nodes = nodes, .fidelity = extent.fidelity})) == 1)
-    extent.seeds.count = 1;
+  const std::uint64_t wanted_seeds = extent.seeds.count;
+  const std::uint64_t miners = probes_.simulated_miners({.nodes = nodes, .fidelity = extent.fidelity});
+  if (study_.repetitions(miners) == 1) extent.seeds.count = 1;
   std::vector<Probe> runs;
-  for (std::optional<Probe>& one : try_seeds(nodes, change, extent)) {
-    if (!one || !one->round_s) return {};
-    runs.push_back(std::move(*one));
+  for (std::optional<Probe>& result : try_seeds(nodes, change, extent)) {
+    if (!result || !result->round_s) return {};
+    runs.push_back(std::move(*result));
   }
-  runs.resize(count, Probe{runs.front()});
+  // Let the first run stand for the seeds that were not simulated.
+  runs.resize(wanted_seeds, Probe{runs.front()});
   return runs;
 }
 
+// Runs each seed without and with the change. It leaves out the seeds under which the unchanged network has no result.
 std::vector<ProbePair> Evaluator::pairs(std::uint64_t nodes, const Change& change, Extent extent) {
-  const auto runs =
-      map_together(std::array{Change{}, change}, [&](const Change& one) { return try_seeds(nodes, one, extent); });
+  const auto runs_with = [&](const Change& variant) { return try_seeds(nodes, variant, extent); };
+  const auto runs = map_together(std::array{Change{}, change}, runs_with);
   std::vector<ProbePair> found;
-  for (std::size_t seed = 0; seed < extent.seeds.count; ++seed)
-    if (const std::optional<Probe>& before = runs[0][seed])
-      found.emplace_back(*before, runs[1][seed].value_or(failed_run()));
+  for (std::size_t seed = 0; seed < extent.seeds.count; ++seed) {
+    const std::optional<Probe>& before = runs[0][seed];
+    const std::optional<Probe>& after = runs[1][seed];
+    if (before) found.emplace_back(*before, after.value_or(failed_run()));
+  }
   return found;
 }
 
@@ -213,48 +271,61 @@ std::vector<Probe> Evaluator::screen(std::uint64_t nodes, const Change& change) 
 
 std::vector<Probe> Evaluator::on_curve(std::uint64_t nodes, const Change& change) {
   const Extent of_curve{{0, study_.repetitions(nodes)}, whole_rounds_};
-  const bool is_known = change.empty() && std::ranges::count(study_.sizes(), nodes) > 0;
-  return run(nodes, change, is_known ? of_curve : within_budget(nodes, change, of_curve, 1));
+  // Apply the budget only to a network that is not on the curve itself.
+  const bool is_on_curve = change.empty() && std::ranges::count(study_.sizes(), nodes) > 0;
+  if (is_on_curve) return run(nodes, change, of_curve);
+  const Extent affordable = within_budget(nodes, change, of_curve, 1);
+  return run(nodes, change, affordable);
 }
 
 std::vector<ProbePair> Evaluator::pairs_on_curve(std::uint64_t nodes, const Change& change) {
-  return pairs(nodes, change, {{0, study_.repetitions(nodes)}, rounds(Length::own)});
+  return pairs(nodes, change, {{0, study_.repetitions(nodes)}, rounds(Length::written)});
 }
 
 std::vector<ProbePair> Evaluator::pairs_in_miniature(std::uint64_t nodes, const Change& change) {
-  return pairs(nodes, change, {{0, kSearchSeeds}, rounds(Length::own), Fidelity::miniature});
+  return pairs(nodes, change, {{0, kSearchSeeds}, rounds(Length::written), Fidelity::miniature});
 }
 
+// Returns the overrides of a change for a *calm* run, which has no time limits, faults, stragglers or silent
+// validators.
 std::vector<config::Override> Evaluator::made_calm(Change change, std::uint64_t rounds) const {
   std::erase_if(change, is_time_limit);
   std::vector<config::Override> set = without_faults(with_rounds(change, rounds));
   set.push_back({{"protocol", "deadline"}, kNoDeadlineS});
-  const std::vector<experiment::MinerGroup>& groups = study_.base().miners;
-  for (std::size_t group = 0; group < groups.size(); ++group)
-    if (!groups[group].slowdown.make()->keeps_speed())
-      set.push_back({{"miners", std::to_string(group), "slowdown"}, "none"});
-  // A lazy validator answers at once, but only one that rates can be lazy.
+
+  const std::vector<experiment::MinerGroup>& miners = study_.base().miners;
+  for (std::size_t group = 0; group < miners.size(); ++group) {
+    const bool has_stragglers = !miners[group].slowdown.make()->keeps_speed();
+    if (has_stragglers) set.push_back({{"miners", std::to_string(group), "slowdown"}, "none"});
+  }
+
+  // Let the silent validators answer. A lazy validator answers at once, but only one that rates can be lazy.
   const char* const answering = ratings_of(study_.base()) ? "lazy" : "honest";
   const auto& validators = study_.base().validators;
-  for (std::size_t group = 0; group < validators.size(); ++group)
-    if (validators[group].behavior.make()->voting() == consensus::VotingBehavior::silent)
-      set.push_back({{"validators", std::to_string(group), "behavior"}, answering});
+  for (std::size_t group = 0; group < validators.size(); ++group) {
+    const bool is_silent = validators[group].behavior.make()->voting() == consensus::VotingBehavior::silent;
+    if (is_silent) set.push_back({{"validators", std::to_string(group), "behavior"}, answering});
+  }
   return set;
 }
 
-// With two round trips, a limit of 1.5 times the result still holds if all latencies double.
+// Returns the longer of two round trips and the coordinator's time for one message of each miner. With two round trips,
+// a time limit of 1.5 times the result still holds if all latencies double.
 double Evaluator::shortest_wait_s(std::uint64_t nodes, const Probe& calm) const {
   const double all_messages_s = static_cast<double>(nodes) * study_.base().protocol.message_time_s.value_or(0);
   return std::max(2 * calm.round_trip_s, all_messages_s);
 }
 
-// A single round is illegal if an epoch has several. Only a synchronous round tells how long the slowest miner works.
 std::optional<double> Evaluator::time_of_work_s(std::uint64_t nodes, const Change& change, double share_of_round,
                                                 Fidelity fidelity) {
+  // Try a single round, and then the config's rounds. A single round is illegal if an epoch has several.
   for (const std::uint64_t rounds : {std::uint64_t{1}, study_.base().rounds}) {
     std::vector<config::Override> set = made_calm(change, rounds);
-    if (study_.base().protocol.is_asynchronous())
-      set.insert(set.end(), {{{"protocol", "mode"}, "synchronous"}, {{"protocol", "asynchronous"}, config::Value{}}});
+    // Make the run synchronous, because only such a round tells how long the slowest miner works.
+    if (study_.base().protocol.is_asynchronous()) {
+      set.push_back({{"protocol", "mode"}, "synchronous"});
+      set.push_back({{"protocol", "asynchronous"}, config::Value{}});
+    }
     const std::optional<Probe> calm = probes_.run({nodes, 0, set, Hardware::as_described, fidelity});
     if (!calm) continue;
     const double round_s = calm->round_s.value_or(kNoDeadlineS);
@@ -266,7 +337,8 @@ std::optional<double> Evaluator::time_of_work_s(std::uint64_t nodes, const Chang
 
 std::optional<double> Evaluator::time_of_validators_s(std::uint64_t nodes, const Change& change) {
   const std::optional<consensus::RatingOptions> ratings = ratings_of(study_.base());
-  std::vector<config::Override> set = made_calm(change, ratings ? ratings->rounds_per_epoch : 1);
+  const std::uint64_t rounds_of_epoch = ratings ? ratings->rounds_per_epoch : 1;
+  std::vector<config::Override> set = made_calm(change, rounds_of_epoch);
   if (ratings) set.push_back({{"consensus", "rating_deadline"}, kNoDeadlineS});
   const std::optional<Probe> calm = probes_.run({nodes, 0, set});
   if (!calm || calm->missed_ratings > 0) return std::nullopt;
@@ -280,13 +352,15 @@ std::shared_ptr<const LongRun> Evaluator::longer_runs(std::uint64_t nodes, const
   return probes_.long_run(nodes, seeds, overrides_of(change));
 }
 
-// Faults would strike other updates on the other hardware, and hide the effect of the time limits.
+// Returns the share of its useful work that a changed network keeps on other hardware.
 double Evaluator::share_kept_on(Hardware hardware, std::uint64_t nodes, const Change& change, SeedRange seeds) {
   const Extent extent = within_budget(nodes, change, {seeds, rounds(Length::screening)}, 1);
+  // Remove the faults. They would strike other updates on the other hardware, and hide the effect of the time limits.
   const std::vector<config::Override> set = without_faults(with_rounds(change, extent.rounds));
-  const auto run_on = [&](Hardware one) {
+  const auto run_on = [&](Hardware variant) {
     std::vector<ProbeRequest> batch;
-    for (std::uint64_t seed = seeds.first; seed < extent.seeds.end(); ++seed) batch.push_back({nodes, seed, set, one});
+    for (std::uint64_t seed = seeds.first; seed < extent.seeds.end(); ++seed)
+      batch.push_back({nodes, seed, set, variant});
     probes_.prepare(batch);
     std::vector<Probe> runs;
     for (const ProbeRequest& request : batch) runs.push_back(probes_.run(request).value_or(failed_run()));
@@ -296,26 +370,36 @@ double Evaluator::share_kept_on(Hardware hardware, std::uint64_t nodes, const Ch
   return kept_share(runs[0], runs[1]);
 }
 
-// The entrant with the most messages decides how many rounds are affordable. Each miniature may then ask for more.
 std::uint64_t Evaluator::rounds_of_race(std::span<const SizedChange> field) {
-  constexpr std::uint64_t kMaxTimes = 8, kMinRounds = 3;
+  constexpr std::uint64_t kMaxRoundsFactor = 8;
+  constexpr std::uint64_t kMinRounds = 3;
+  // Find the most messages that any entrant has in a round. They decide how many rounds are affordable.
   double messages = 0;
   for (const auto& [nodes, change] : field) messages = std::max(messages, messages_of_round(nodes, change));
+
+  // Fit the rounds to these messages, if the config allows other rounds. More rounds help only if they differ.
   std::uint64_t wanted = whole_rounds_;
   if (!keeps_rounds_ && !has_users_code(study_.base())) {
-    const std::uint64_t max_rounds = has_alike_rounds_ || trains_model_ ? whole_rounds_ : kMaxTimes * whole_rounds_;
+    const bool may_add_rounds = !has_alike_rounds_ && !trains_model_;
+    const std::uint64_t max_rounds = may_add_rounds ? kMaxRoundsFactor * whole_rounds_ : whole_rounds_;
     const std::uint64_t min_rounds = std::max(kMinRounds, timing_rounds_);
-    wanted = count_within(trains_model_ ? 0 : kMessagesOfRace, messages, min_rounds, max_rounds);
+    const double max_messages = trains_model_ ? 0 : kMessagesOfRace;
+    wanted = count_within(max_messages, messages, min_rounds, max_rounds);
   }
+
+  // If any entrant has a miniature, begin with the rounds that the budget allows. Each miniature may ask for more.
   const std::uint64_t affordable = count_within(budget().of_sample(), kSeedsOfLap * messages, 1, wanted);
-  std::uint64_t needed = 0;
-  for (const auto& [nodes, change] : field)
-    if (has_miniature(nodes)) needed = std::max(needed, fewest_rounds(nodes, change, affordable));
-  return needed > 0 ? needed : wanted;
+  std::uint64_t needed_by_miniatures = 0;
+  for (const auto& [nodes, change] : field) {
+    if (!has_miniature(nodes)) continue;
+    needed_by_miniatures = std::max(needed_by_miniatures, fewest_rounds(nodes, change, affordable));
+  }
+  return needed_by_miniatures > 0 ? needed_by_miniatures : wanted;
 }
 
 std::uint64_t Evaluator::seeds_of_lap(double messages) const {
-  return is_large(study_) ? count_within(budget().of_sample(), messages, 1, kSeedsOfLap) : kSeedsOfLap;
+  if (!is_large(study_)) return kSeedsOfLap;
+  return count_within(budget().of_sample(), messages, 1, kSeedsOfLap);
 }
 
 std::vector<Probe> Evaluator::race_runs(std::uint64_t nodes, const Change& change, std::uint64_t rounds,
@@ -325,7 +409,7 @@ std::vector<Probe> Evaluator::race_runs(std::uint64_t nodes, const Change& chang
 
 std::vector<Untried> Evaluator::too_large() const {
   std::vector<Untried> all;
-  for (const auto& one : too_large_) all.push_back(one.second);
+  for (const auto& [key, untried] : too_large_) all.push_back(untried);
   return all;
 }
 

@@ -35,7 +35,7 @@ namespace stakemine::study {
 enum class Length : std::uint8_t {
   timing,     ///< as few rounds as show the time of a round
   screening,  ///< the same, unless a target or `stop_when` decides the length
-  own,        ///< the config's rounds
+  written,    ///< the config's rounds
   whole,      ///< those of decision.json: the config's, or more to reach a target
 };
 
@@ -65,8 +65,9 @@ struct Promise {
   std::uint64_t reached = 0;  ///< the runs that reach the target
   Ruling ruling = Ruling::untested;
   bool lacks_seeds = false;  ///< it is not confirmed, because the budget has allowed too few seeds for its faults
-  std::optional<double> long_run_s{}, long_run_loss{};  ///< only if longer runs differ
-  std::shared_ptr<const LongRun> longer{};              ///< may be null
+  std::optional<double> long_run_s{};       ///< the time of a round in longer runs, only if it differs
+  std::optional<double> long_run_loss{};    ///< the same for the lost share of the work
+  std::shared_ptr<const LongRun> longer{};  ///< may be null
 };
 
 class Evaluator {
@@ -74,6 +75,7 @@ class Evaluator {
   /// \param largest the largest size that has a result, or that reaches the target in the config's own rounds.
   Evaluator(const ScaleStudy& study, Probes& probes, std::uint64_t largest);
 
+  /// Runs the first seed. Returns nothing if the change is illegal, or if its run fails or is missing.
   [[nodiscard]] std::optional<Probe> first_run(std::uint64_t nodes, const Change& change, Length length,
                                                Fidelity fidelity = Fidelity::real);
   /// These two return a run for each seed, or none if one fails.
@@ -107,15 +109,17 @@ class Evaluator {
   /// Whether a change gives a worse model, or clearly more wrong work, than the same size as written. A training that
   /// diverges is vetoed too, and so is a change that depends_on_order().
   [[nodiscard]] bool is_vetoed(std::uint64_t nodes, const Change& change);
-  /// A rounding that is not random gives a tie to the earlier miner. Returns whether the cost or the wrong work of such
-  /// a change is clearly different with the groups reversed, although that of the same size as written is not.
+  /// Whether the effective time or the wrong work of a change clearly differs with the groups reversed, although that
+  /// of the same size as written does not. A rounding that is not random can cause this: it gives a tie to the earlier
+  /// miner.
   [[nodiscard]] bool depends_on_order(std::uint64_t nodes, const Change& change);
   /// False if is_vetoed() can hold only if the runs of this change have wrong work.
   [[nodiscard]] bool may_veto(const Change& change) const;
 
   // confirmation.cpp has these four.
+  /// Measures a change under new seeds, and lets the judge rule on it. The result has no runs if that is impossible.
   [[nodiscard]] Promise promise(std::uint64_t nodes, Change change);
-  /// Runs another change of the same size as a promise has run. \param seeds so many of its seeds.
+  /// Runs another change with the size, the seeds and the rounds of a promise. \param seeds how many of its seeds.
   [[nodiscard]] std::vector<Probe> beside(const Promise& promise, const Change& change, std::uint64_t seeds);
   /// Returns the figures of an advice, or nothing if new seeds reject it. It lengthens the time limits that are too
   /// tight, except those that are given as FieldChange::set.
@@ -128,7 +132,7 @@ class Evaluator {
   [[nodiscard]] bool has_miniature(std::uint64_t nodes) { return miners_of_miniature(nodes) < nodes; }
   [[nodiscard]] std::uint64_t rounds(Length length) const;
   /// Whether a screening takes so long that a change should first show a gain under one seed.
-  [[nodiscard]] bool has_dear_runs() const { return has_dear_runs_; }
+  [[nodiscard]] bool has_slow_runs() const { return has_slow_runs_; }
   /// Lists the designs that have lacked memory.
   [[nodiscard]] std::vector<Untried> too_large() const;
   [[nodiscard]] std::span<const experiment::RunNote> notes_of(const Probe& run) const { return probes_.notes_of(run); }
@@ -150,9 +154,9 @@ class Evaluator {
   [[nodiscard]] SeedRange unused_seeds(std::uint64_t nodes) const;
   [[nodiscard]] bool has_chosen_with(SeedRange seeds) const;
 
-  /// \param fewest_seeds that the question needs, whatever they cost.
-  [[nodiscard]] Extent within_budget(std::uint64_t nodes, const Change& change, Extent wanted,
-                                     std::uint64_t fewest_seeds);
+  /// Lowers the rounds, and then the seeds, of a size that has a miniature, so that its runs fit into the budget.
+  /// \param min_seeds that the question needs, even if they exceed the budget.
+  [[nodiscard]] Extent within_budget(std::uint64_t nodes, const Change& change, Extent wanted, std::uint64_t min_seeds);
   [[nodiscard]] Extent extent_of_confirmation(std::uint64_t nodes, const Change& change, Length length);
   [[nodiscard]] std::uint64_t fewest_rounds(std::uint64_t nodes, const Change& change, std::uint64_t affordable);
   [[nodiscard]] double messages_of_round(std::uint64_t nodes, const Change& change);
@@ -174,9 +178,15 @@ class Evaluator {
   const ScaleStudy& study_;
   Probes& probes_;
   Scorer scorer_;
-  std::uint64_t largest_, whole_rounds_, timing_rounds_;
-  bool keeps_rounds_, has_alike_rounds_, has_cheats_, trains_model_ = false, has_dear_runs_ = false;
-  std::map<std::pair<std::uint64_t, std::string>, Untried> too_large_;
+  std::uint64_t largest_;
+  std::uint64_t whole_rounds_;   // of Length::whole
+  std::uint64_t timing_rounds_;  // of Length::timing
+  bool keeps_rounds_;            // whether screenings and races need whole runs
+  bool has_alike_rounds_;        // whether all rounds are known to take the same time
+  bool has_cheats_;              // whether any miner is dishonest
+  bool trains_model_ = false;
+  bool has_slow_runs_ = false;
+  std::map<std::pair<std::uint64_t, std::string>, Untried> too_large_;  // by size and text of the change
 };
 
 }  // namespace stakemine::study

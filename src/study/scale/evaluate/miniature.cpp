@@ -23,35 +23,39 @@ namespace {
 constexpr std::uint64_t kDefaultMiniature = 400;
 constexpr std::uint64_t kMinShrinkage = 2;
 
-// A log without a number of shards has one shard for each of its rows.
+// Whether the number of shards can shrink. A log without such a number has one shard for each of its rows.
 bool has_countable_shards(const tasks::SyntheticTask::Options& task) {
-  const bool has_lengths =
-      task.work_distribution || task.size_distribution || (task.shard_time_s && !task.shard_time_s->is_constant());
-  return task.shards || task.shards_per_miner || !has_lengths;
+  const bool has_drawn_times = task.shard_time_s && !task.shard_time_s->is_constant();
+  const bool has_drawn_lengths = task.work_distribution || task.size_distribution || has_drawn_times;
+  return task.shards || task.shards_per_miner || !has_drawn_lengths;
 }
 
+// Whether shrink_network() can reach all links that miners share.
 bool has_known_links(const experiment::ExperimentConfig& config) {
+  if (config.network.is<network::Star>() || config.network.is<network::Regions>()) return true;
   const auto* const graph = config.network.options_as<network::Graph::Options>();
-  return config.network.is<network::Star>() || config.network.is<network::Regions>() ||
-         (graph != nullptr && !graph->topology);
+  return graph != nullptr && !graph->topology;
 }
 
-// The quality of a model, the steps of a ring, a trace and a count of responses all change their meaning with the size.
+// Whether a smaller network can stand for this one. The quality of a model, the steps of a ring, a trace and a count of
+// responses all change their meaning with the size.
 bool can_shrink(const experiment::ExperimentConfig& config) {
   const auto* const task = config.task.options_as<tasks::SyntheticTask::Options>();
   if (task == nullptr || !has_countable_shards(*task) || !has_known_links(config)) return false;
   if (!config.exchange.is_hub() && !config.exchange.is_tree()) return false;
-  if (config.protocol.is_asynchronous() || config.protocol.quorum.value_or(1) > 1) return false;
+  const bool counts_responses = config.protocol.is_asynchronous() || config.protocol.quorum.value_or(1) > 1;
+  if (counts_responses) return false;
   return config.validators.empty() && !config.stop_when && !depends_on_rounds(config) && !has_users_code(config);
 }
 
+// Replaces the options of a choice by an edited copy. Does nothing if they have another type.
 template <class Options>
 void edit_options(auto& choice, const auto& edit) {
-  if (const auto* const present = choice.template options_as<Options>()) {
-    auto edited = std::make_shared<Options>(*present);
-    edit(*edited);
-    choice = choice.with_options(std::move(edited));
-  }
+  const auto* const present = choice.template options_as<Options>();
+  if (present == nullptr) return;
+  auto edited = std::make_shared<Options>(*present);
+  edit(*edited);
+  choice = choice.with_options(std::move(edited));
 }
 
 // Holds the factors by which the load of a miniature is smaller.
@@ -61,24 +65,35 @@ struct Shrinkage {
   double of_messages = of_miners;  // at the coordinator or at an aggregator, whichever is less
 };
 
-// The aggregators become fewer, and keep their capacity per miner. With a fan-in, the top of the tree stays the same.
+// Gives a tree fewer aggregators, which keep their capacity per miner, and updates the other factors of `shrinkage`.
 void shrink_tree(network::TreeOptions& tree, double real_miners, Shrinkage& shrinkage) {
-  const double by_fan_in = tree.fan_in ? std::ceil(real_miners / static_cast<double>(*tree.fan_in)) : 1;
-  const double real = tree.aggregators ? static_cast<double>(*tree.aggregators) : by_fan_in;
-  const double fewer = std::ceil(real / shrinkage.of_miners), of_aggregator = shrinkage.of_miners * fewer / real;
-  tree.aggregators = static_cast<std::uint64_t>(fewer);
-  tree.bandwidth_bps /= of_aggregator;
-  shrinkage.of_results = tree.fan_in ? 1 : real / fewer;
-  shrinkage.of_messages = std::min(shrinkage.of_results, of_aggregator);
+  double real_aggregators = 1;
+  if (tree.aggregators) {
+    real_aggregators = static_cast<double>(*tree.aggregators);
+  } else if (tree.fan_in) {
+    real_aggregators = std::ceil(real_miners / static_cast<double>(*tree.fan_in));
+  }
+  const double kept_aggregators = std::ceil(real_aggregators / shrinkage.of_miners);
+  tree.aggregators = static_cast<std::uint64_t>(kept_aggregators);
+
+  // Their number is rounded up, so each has fewer miners. Slow its link down by the same factor.
+  const double shrinkage_of_aggregator = shrinkage.of_miners * kept_aggregators / real_aggregators;
+  tree.bandwidth_bps /= shrinkage_of_aggregator;
+
+  // With a fan-in, the top of the tree stays the same.
+  shrinkage.of_results = tree.fan_in ? 1 : real_aggregators / kept_aggregators;
+  shrinkage.of_messages = std::min(shrinkage.of_results, shrinkage_of_aggregator);
 }
 
-// If each miner has a server, the servers already become fewer with the miners.
+// Slows each direction of the coordinator's link down by the factor by which its load shrinks.
 void shrink_hub(network::HubConfig& hub, const Shrinkage& shrinkage) {
+  // If each miner has a server, the servers already become fewer with the miners.
   const double of_servers = hub.has_server_per_miner ? shrinkage.of_miners : 1;
   hub.upload_bps = hub.upload_bps.value_or(hub.bandwidth_bps) * of_servers / shrinkage.of_miners;
   hub.download_bps = hub.download_bps.value_or(hub.bandwidth_bps) * of_servers / shrinkage.of_results;
 }
 
+// Slows down all links that miners share.
 void shrink_network(config::Choice<network::NetworkModel>& model, const Shrinkage& shrinkage) {
   edit_options<network::Star::Options>(model, [&](auto& star) { shrink_hub(star.hub, shrinkage); });
   edit_options<network::Regions::Options>(model, [&](auto& regions) {
@@ -97,43 +112,54 @@ void shrink_network(config::Choice<network::NetworkModel>& model, const Shrinkag
 }  // namespace
 
 bool is_large(const ScaleStudy& study) {
-  return study.sizes().back() / kMinShrinkage >= study.options().miniature.value_or(kDefaultMiniature);
+  const std::uint64_t miniature = study.options().miniature.value_or(kDefaultMiniature);
+  return study.sizes().back() / kMinShrinkage >= miniature;
 }
 
-// A miniature grows until each group and each place keeps its share of the miners, and until the rounding of its shards
-// is harmless.
 std::uint64_t miners_of_miniature(const ScaleStudy& study, std::uint64_t nodes) {
-  constexpr double kMinOfPart = 8, kMinShards = 200;
+  constexpr double kMinOfPart = 8;
+  constexpr double kMinShards = 200;
   const experiment::ExperimentConfig& config = study.base();
   if (!study.options().seeks_advice || !is_large(study) || !can_shrink(config)) return nodes;
-  const auto shards = tasks::shards_of(*config.task.options_as<tasks::SyntheticTask::Options>(), nodes);
-  double miners = std::max(static_cast<double>(study.options().miniature.value_or(kDefaultMiniature)),
-                           kMinShards * static_cast<double>(nodes) / static_cast<double>(shards));
-  const auto keep_part = [&](std::uint64_t part, std::uint64_t whole) {
+
+  // Begin with the wanted miners, or with so many that the rounding of the shards is harmless.
+  const auto& task = *config.task.options_as<tasks::SyntheticTask::Options>();
+  const auto shards = static_cast<double>(tasks::shards_of(task, nodes));
+  const auto wanted_miners = static_cast<double>(study.options().miniature.value_or(kDefaultMiniature));
+  double miners = std::max(wanted_miners, kMinShards * static_cast<double>(nodes) / shards);
+
+  // Grow until each group and each place has enough miners to keep its share.
+  const auto grow_for_part = [&](std::uint64_t part, std::uint64_t whole) {
     if (part > 0) miners = std::max(miners, kMinOfPart * static_cast<double>(whole) / static_cast<double>(part));
   };
-  for (const experiment::MinerGroup& group : config.miners) keep_part(group.nodes(), config.miner_count());
+  for (const experiment::MinerGroup& group : config.miners) grow_for_part(group.nodes(), config.miner_count());
   const std::uint64_t largest = study.sizes().back();
-  for (const auto& [place, count] : experiment::nodes_by_place(base_of_size(study, largest))) keep_part(count, largest);
-  return miners * kMinShrinkage <= static_cast<double>(nodes) ? static_cast<std::uint64_t>(miners) : nodes;
+  for (const auto& [place, count] : experiment::nodes_by_place(base_of_size(study, largest)))
+    grow_for_part(count, largest);
+
+  const bool is_small_enough = miners * kMinShrinkage <= static_cast<double>(nodes);
+  return is_small_enough ? static_cast<std::uint64_t>(miners) : nodes;
 }
 
 bool keeps_miniature(std::span<const config::Override> changes) {
-  return std::ranges::none_of(changes, [](const config::Override& one) {
-    return one.path == std::vector<std::string>{"exchange", "type"} && one.value.is_string() &&
-           one.value.string() != "hub" && one.value.string() != "tree";
-  });
+  const auto sets_exchange_among_miners = [](const config::Override& change) {
+    const bool sets_exchange = change.path == std::vector<std::string>{"exchange", "type"} && change.value.is_string();
+    return sets_exchange && change.value.string() != "hub" && change.value.string() != "tree";
+  };
+  return std::ranges::none_of(changes, sets_exchange_among_miners);
 }
 
 experiment::ExperimentConfig miniature_of(experiment::ExperimentConfig config, std::uint64_t miners) {
   const auto real_miners = static_cast<double>(config.miner_count());
   Shrinkage shrinkage{real_miners / static_cast<double>(miners)};
+  // Shrink the tree first, because it decides how many results and messages reach the coordinator.
   edit_options<network::TreeOptions>(config.exchange.pattern,
                                      [&](auto& tree) { shrink_tree(tree, real_miners, shrinkage); });
   shrink_network(config.network, shrinkage);
   edit_options<tasks::SyntheticTask::Options>(config.task, [&](auto& task) {
-    if (task.shards)
-      task.shards = static_cast<std::uint64_t>(std::round(static_cast<double>(*task.shards) / shrinkage.of_miners));
+    if (!task.shards) return;
+    const double shards = static_cast<double>(*task.shards) / shrinkage.of_miners;
+    task.shards = static_cast<std::uint64_t>(std::round(shards));
   });
   if (config.protocol.message_time_s) *config.protocol.message_time_s *= shrinkage.of_messages;
   if (config.protocol.coordinator_speed_flops) *config.protocol.coordinator_speed_flops /= shrinkage.of_miners;
@@ -142,10 +168,17 @@ experiment::ExperimentConfig miniature_of(experiment::ExperimentConfig config, s
 }
 
 Probe enlarged(Probe run, double times) {
-  for (double* const amount : {&run.work, &run.shards, &run.messages}) *amount *= times;
-  for (std::optional<double>* const amount :
-       {&run.speed_up, &run.useful_rate, &run.useful_shards, &run.useful_flop, &run.participants})
-    if (*amount) **amount *= times;
+  run.work *= times;
+  run.shards *= times;
+  run.messages *= times;
+  const auto enlarge = [times](std::optional<double>& amount) {
+    if (amount) *amount *= times;
+  };
+  enlarge(run.speed_up);
+  enlarge(run.useful_rate);
+  enlarge(run.useful_shards);
+  enlarge(run.useful_flop);
+  enlarge(run.participants);
   return run;
 }
 

@@ -25,27 +25,38 @@ namespace {
 // This fact marks the record of a config that was refused before it could run.
 constexpr const char* kIllegalFact = "/illegal";
 
+// Returns a text that tells this network from all others of its size in a journal.
 std::string text_of_network(const ProbeRequest& request, std::uint64_t simulated_miners) {
-  return fmt::format("{}{}{}{}", text_of_changes(request.set), mark_of(request.hardware),
-                     request.order == GroupOrder::reversed ? " reversed" : "",
-                     simulated_miners < request.nodes ? fmt::format(" miniature {}", simulated_miners) : "");
+  const char* const order = request.order == GroupOrder::reversed ? " reversed" : "";
+  const bool is_miniature = simulated_miners < request.nodes;
+  const std::string miniature = is_miniature ? fmt::format(" miniature {}", simulated_miners) : "";
+  return fmt::format("{}{}{}{}", text_of_changes(request.set), mark_of(request.hardware), order, miniature);
 }
 
 RecordLayout layout_of_long_runs() {
   return {RecordLayout::Kind::scale, {"round_s", "lost_share", "lost_work_share"}};
 }
 
+// Sums the messages of the runs of the curve. Each size and seed counts once, even if it has several records.
 double messages_of_curve(const ScaleStudy& study, std::span<const TrialRecord> records) {
   std::map<std::pair<std::uint64_t, std::uint64_t>, double> by_size_and_seed;
   for (const TrialRecord& record : records) {
     if (record.trial >= study.grid_trials()) continue;
     const Trial trial = study.trial(record.trial);
-    by_size_and_seed[{study.cell(trial.cell).nodes, trial.repetition}] =
-        messages_of(probe_of(record).value_or(Probe{}));
+    const std::uint64_t nodes = study.cell(trial.cell).nodes;
+    const Probe run = probe_of(record).value_or(Probe{});
+    by_size_and_seed[{nodes, trial.repetition}] = messages_of(run);
   }
-  double messages = 0;
-  for (const auto& one : by_size_and_seed) messages += one.second;
-  return messages;
+  double total = 0;
+  for (const auto& [size_and_seed, messages] : by_size_and_seed) total += messages;
+  return total;
+}
+
+// Returns the record of a run whose config is illegal.
+TrialRecord record_of_refusal(std::uint64_t number, const UserError& error) {
+  TrialRecord refusal{.trial = number, .failure = error.lines().front(), .digest = {}, .values = {}, .cost = {}};
+  refusal.figures = {{kIllegalFact, 1}};
+  return refusal;
 }
 
 }  // namespace
@@ -79,71 +90,93 @@ Probes::Probes(const ScaleStudy& study, std::span<const TrialRecord> records, co
 }
 
 std::uint64_t Probes::simulated_miners(const ProbeRequest& request) {
-  if (request.fidelity == Fidelity::real || !has_miniatures_ || !keeps_miniature(request.set)) return request.nodes;
-  const auto [place, is_new] = miniatures_.try_emplace(request.nodes);
-  if (is_new) place->second = miners_of_miniature(study_, request.nodes);
-  return place->second;
+  const bool may_shrink = request.fidelity == Fidelity::miniature && has_miniatures_ && keeps_miniature(request.set);
+  if (!may_shrink) return request.nodes;
+  const auto [entry, is_new] = miniatures_.try_emplace(request.nodes);
+  if (is_new) entry->second = miners_of_miniature(study_, request.nodes);
+  return entry->second;
 }
 
+// Returns the number that the run has in the journal.
 std::uint64_t Probes::number_of(const ProbeRequest& request) {
-  return search_trial_number(
-      fmt::format("{} {}{}", request.nodes, request.repetition, text_of_network(request, simulated_miners(request))));
+  const std::string network = text_of_network(request, simulated_miners(request));
+  return search_trial_number(fmt::format("{} {}{}", request.nodes, request.repetition, network));
 }
 
-// The search reuses the trials of the curve. With a target accuracy it cannot, because only its own runs stop at the
-// target.
+// Makes the study's own trials known to the search, so that it does not simulate them again.
 void Probes::reuse_trials(std::span<const TrialRecord> records) {
   for (const TrialRecord& record : records) {
-    if (record.trial >= study_.trial_count() || (!has_probe_values(record) && record.failure.empty())) continue;
+    if (record.trial >= study_.trial_count()) continue;
+    const bool has_failed = !record.failure.empty();
+    if (!has_failed && !has_probe_values(record)) continue;
     const Trial trial = study_.trial(record.trial);
-    const auto [nodes, threads, limit] = study_.cell(trial.cell);
-    if (record.failure.empty()) runs_.alias(record.trial, record);
-    if (limit) continue;
+    const auto [nodes, threads, lifted_limit] = study_.cell(trial.cell);
+    if (!has_failed) runs_.alias(record.trial, record);
+    if (lifted_limit) continue;
+
+    // Let a trial of the curve stand for the search's run of the unchanged network. With a target accuracy it cannot,
+    // because only the search's runs stop at the target.
     if (trial.repetition == 0) curve_[nodes] = probe_of(record);
     if (!study_.options().target_accuracy) runs_.alias(number_of({nodes, trial.repetition}), record);
   }
 }
 
-// A rule that counts miners may refuse so few, or give them another amount of work.
 void Probes::check_miniature() {
-  constexpr double kSameShards = 1.25;
+  constexpr double kMaxRatioOfShards = 1.25;
   const ProbeRequest largest{.nodes = study_.sizes().back(), .fidelity = Fidelity::miniature};
   if (simulated_miners(largest) == largest.nodes) return;
-  const std::optional<Probe> small = run(largest), real = of_curve(largest.nodes);
-  has_miniatures_ = small && (!real || std::abs(std::log(small->shards / real->shards)) < std::log(kSameShards));
+  // Require that the miniature runs, and has about the shards of its network. A rule that counts miners may refuse so
+  // few, or give them another amount of work.
+  const std::optional<Probe> miniature = run(largest);
+  const std::optional<Probe> real = of_curve(largest.nodes);
+  has_miniatures_ = miniature.has_value();
+  if (!miniature || !real) return;
+  const double ratio = miniature->shards / real->shards;
+  has_miniatures_ = std::abs(std::log(ratio)) < std::log(kMaxRatioOfShards);
 }
 
-// Trials that are left out keep their numbers, so the journals of all releases agree on them.
 std::optional<SpeedFactor> Probes::gain_without(Limit limit, std::uint64_t seeds) {
+  // List the trials of the curve and those without this limit, and simulate the latter. Trials that are left out keep
+  // their numbers, so the journals of all releases agree on them.
   std::vector<std::uint64_t> numbers;
   RunRequest request;
   for (std::uint64_t number = 0; number < study_.trial_count(); ++number) {
     const Trial trial = study_.trial(number);
     const std::optional<Limit> lifted = study_.cell(trial.cell).without;
-    if (trial.repetition >= seeds || lifted.value_or(limit) != limit) continue;
+    const bool lifts_other_limit = lifted && *lifted != limit;
+    if (trial.repetition >= seeds || lifts_other_limit) continue;
     numbers.push_back(number);
     if (!lifted) continue;
     request.config = [this, trial] { return study_.config(trial.cell); };
     request.runs.push_back({number, trial});
   }
-  if (!runs_.prepare({&request, 1})) ++missing_;
-  std::vector<TrialRecord> records;
-  for (const std::uint64_t number : numbers)
-    if (const TrialRecord* const record = runs_.find(number)) records.push_back(*record);
+  const bool has_all_runs = runs_.prepare({&request, 1});
+  if (!has_all_runs) ++missing_;
+
+  // Note the simulated trials that have failed.
   for (const auto& [number, trial] : request.runs) {
     const TrialRecord* const record = runs_.find(number);
     if (record == nullptr || record->failure.empty()) continue;
     const std::uint64_t nodes = study_.sizes().back();
     note_failure(*record, {nodes, trial.repetition, changes_without(limit, base_of_size(study_, nodes))});
   }
+
+  // Compare the two kinds of trials.
+  std::vector<TrialRecord> records;
+  for (const std::uint64_t number : numbers) {
+    const TrialRecord* const record = runs_.find(number);
+    if (record != nullptr) records.push_back(*record);
+  }
   const std::vector<Gain> gains = gains_without_limits(study_, records);
-  return gains.empty() ? std::nullopt : std::optional{SpeedFactor{gains.front().factor, gains.front().interval}};
+  if (gains.empty()) return std::nullopt;
+  return SpeedFactor{gains.front().factor, gains.front().interval};
 }
 
+// Returns the config that is simulated for a request. \param miners as simulated_miners().
 experiment::ExperimentConfig Probes::config_of(const ProbeRequest& request, std::uint64_t miners) const {
   const MutedInputNotes of_changed_config;
-  experiment::ExperimentConfig changed =
-      on_hardware(with_overrides(base_of_size(study_, request.nodes), request.set), request.hardware, request.set);
+  experiment::ExperimentConfig changed = with_overrides(base_of_size(study_, request.nodes), request.set);
+  changed = on_hardware(std::move(changed), request.hardware, request.set);
   if (miners < request.nodes) changed = miniature_of(std::move(changed), miners);
   if (request.order == GroupOrder::reversed) std::ranges::reverse(changed.miners);
   changed.runtime.threads = study_.threads().back();
@@ -153,25 +186,25 @@ experiment::ExperimentConfig Probes::config_of(const ProbeRequest& request, std:
 
 void Probes::prepare(std::span<const ProbeRequest> batch) {
   if (simulator_ == nullptr || simulator_->options.stop.stop_requested()) return;
+  // Group the unknown runs by their networks, so that all seeds of a network share one config.
   std::vector<RunRequest> requests;
-  std::map<std::uint64_t, std::size_t> places;  // by the number under the first seed
+  std::map<std::uint64_t, std::size_t> index_by_network;
   for (const ProbeRequest& request : batch) {
     const std::uint64_t number = number_of(request);
     if (runs_.find(number) != nullptr) continue;
-    const std::uint64_t key =
+    // The number of its run under the first seed identifies a network.
+    const std::uint64_t network =
         number_of({request.nodes, 0, request.set, request.hardware, request.fidelity, request.order});
     const Trial trial{request.nodes, request.repetition, study_.base().seed + request.repetition};
     try {
-      if (!places.contains(key)) {
+      if (!index_by_network.contains(network)) {
         experiment::ExperimentConfig changed = config_of(request, simulated_miners(request));
-        places[key] = requests.size();
-        requests.push_back({[kept = std::move(changed)] { return kept; }});
+        index_by_network[network] = requests.size();
+        requests.push_back({.config = [kept = std::move(changed)] { return kept; }});
       }
-      requests[places[key]].runs.push_back({number, trial});
+      requests[index_by_network[network]].runs.push_back({number, trial});
     } catch (const UserError& error) {
-      TrialRecord refusal{.trial = number, .failure = error.lines().front(), .digest = {}, .values = {}, .cost = {}};
-      refusal.figures = {{kIllegalFact, 1}};
-      runs_.store(refusal, trial);
+      runs_.store(record_of_refusal(number, error), trial);
     }
   }
   runs_.prepare(requests);
@@ -189,12 +222,15 @@ std::optional<Probe> Probes::run(const ProbeRequest& request) {
   note_failure(*record, request);
   const std::optional<Probe> found = probe_of(*record);
   if (!found) return std::nullopt;
-  return enlarged(*found, static_cast<double>(request.nodes) / static_cast<double>(simulated_miners(request)));
+  const double shrinkage = static_cast<double>(request.nodes) / static_cast<double>(simulated_miners(request));
+  return enlarged(*found, shrinkage);
 }
 
+// Adds a record to failed_runs(), if it belongs there.
 void Probes::note_failure(const TrialRecord& record, const ProbeRequest& request) {
   if (record.failure.empty() || !has_users_code_) return;
-  if (lacks_memory(record) || named_value(record.figures, kIllegalFact)) return;
+  const bool is_illegal = named_value(record.figures, kIllegalFact).has_value();
+  if (is_illegal || lacks_memory(record)) return;
   failed_[record.trial] = {request.nodes, request.set, study_.base().seed + request.repetition, record.failure};
 }
 
@@ -224,11 +260,14 @@ std::vector<Probe> Probes::run_seeds(std::uint64_t nodes, std::uint64_t seeds,
 
 std::vector<Probe> Probes::run_seeds(ProbeRequest request, std::uint64_t seeds) {
   std::vector<ProbeRequest> batch;
-  for (request.repetition = 0; request.repetition < seeds; ++request.repetition) batch.push_back(request);
+  for (std::uint64_t seed = 0; seed < seeds; ++seed) {
+    request.repetition = seed;
+    batch.push_back(request);
+  }
   prepare(batch);
   std::vector<Probe> found;
-  for (const ProbeRequest& one : batch) {
-    const std::optional<Probe> probe = run(one);
+  for (const ProbeRequest& with_seed : batch) {
+    const std::optional<Probe> probe = run(with_seed);
     if (!probe || !probe->round_s) return {};
     found.push_back(*probe);
   }
@@ -237,42 +276,65 @@ std::vector<Probe> Probes::run_seeds(ProbeRequest request, std::uint64_t seeds) 
 
 std::shared_ptr<const LongRun> Probes::long_run(std::uint64_t nodes, std::uint64_t seeds,
                                                 const std::vector<config::Override>& set) {
-  if (target_of(study_) || run_seeds(nodes, study_.repetitions(nodes)).empty()) return nullptr;
-  if (!stored_longer_length(layout_of_long_runs().view(*runs_.find(number_of({.nodes = nodes}))).figures))
-    return nullptr;
-  if (const ProbeRequest small{nodes, 0, set, Hardware::as_described, Fidelity::miniature};
-      simulated_miners(small) < nodes)
-    if (auto found = long_run(small, kSearchSeeds); found != nullptr && !found->misleads() && found->failure.empty())
-      return found;
+  if (target_of(study_)) return nullptr;
+
+  // Require that the unchanged network has results, and that it may be repeated for longer.
+  const bool has_unchanged_runs = !run_seeds(nodes, study_.repetitions(nodes)).empty();
+  if (!has_unchanged_runs) return nullptr;
+  const TrialRecord* const unchanged = runs_.find(number_of({.nodes = nodes}));
+  STAKEMINE_ASSERT(unchanged != nullptr, "a run with a result has a record");
+  const bool has_longer_length = stored_longer_length(layout_of_long_runs().view(*unchanged).figures).has_value();
+  if (!has_longer_length) return nullptr;
+
+  // Look for a warm-up in the miniature. A warm-up does not depend on the size, so the real network has one only if the
+  // miniature has.
+  const ProbeRequest miniature{nodes, 0, set, Hardware::as_described, Fidelity::miniature};
+  if (simulated_miners(miniature) < nodes) {
+    std::shared_ptr<const LongRun> longer = long_run(miniature, kSearchSeeds);
+    const bool shows_no_warm_up = longer != nullptr && !longer->misleads() && longer->failure.empty();
+    if (shows_no_warm_up) return longer;
+  }
   return long_run({nodes, 0, set}, seeds);
 }
 
+// Repeats exactly this network for longer. Returns null if one of its short runs has no result.
 std::shared_ptr<const LongRun> Probes::long_run(const ProbeRequest& request, std::uint64_t seeds) {
-  if (run_seeds(request, seeds).empty()) return nullptr;
+  const bool has_short_runs = !run_seeds(request, seeds).empty();
+  if (!has_short_runs) return nullptr;
   const std::uint64_t miners = simulated_miners(request);
   LongRunSubject subject{.name = std::to_string(request.nodes) + text_of_network(request, miners),
                          .config = [&] { return config_of(request, miners); },
                          .first_trial = {request.nodes, 0, study_.base().seed},
                          .layout = layout_of_long_runs(),
                          .figures = {{"round_s"}, {"lost_share"}, {"lost_work_share"}}};
-  for (ProbeRequest one = request; one.repetition < seeds; ++one.repetition)
-    subject.short_runs.push_back(subject.layout.view(*runs_.find(number_of(one))));
-  if (is_large(study_)) subject.most_assignments = std::max(kQuickAssignments, budget_.of_extras() / 2);
   subject.is_miniature = miners < request.nodes;
-  if (!study_.options().seeks_advice) subject.most_assignments = kQuickAssignments;
+  for (ProbeRequest with_seed = request; with_seed.repetition < seeds; ++with_seed.repetition) {
+    const TrialRecord* const record = runs_.find(number_of(with_seed));
+    STAKEMINE_ASSERT(record != nullptr, "a run with a result has a record");
+    subject.short_runs.push_back(subject.layout.view(*record));
+  }
+  // Limit the work of a longer run.
+  if (!study_.options().seeks_advice) {
+    subject.max_assignments = kQuickAssignments;
+  } else if (is_large(study_)) {
+    subject.max_assignments = std::max(kQuickAssignments, budget_.of_extras() / 2);
+  }
   std::shared_ptr<const LongRun> found = repeat_for_longer(std::move(subject), runs_);
   if (found != nullptr && found->lacks_runs) ++missing_;
   return found;
 }
 
 std::optional<Probe> Probes::of_curve(std::uint64_t nodes) {
-  return curve_.contains(nodes) ? curve_[nodes] : run({.nodes = nodes});
+  if (curve_.contains(nodes)) return curve_[nodes];
+  return run({.nodes = nodes});
 }
 
 void Probes::observe(const TrialRecord& record, const Trial& trial) {
   progress_.count_run();
-  if (simulator_->observer)
-    simulator_->observer(progress_, is_search_trial(record.trial) ? trial.cell : study_.sizes().back());
+  if (!simulator_->observer) return;
+  // A run of the search has its size as its cell. The other runs lift a limit of the largest size.
+  const std::uint64_t nodes = is_search_trial(record.trial) ? trial.cell : study_.sizes().back();
+  simulator_->observer(progress_, nodes);
 }
 
 }  // namespace stakemine::study

@@ -32,7 +32,8 @@ enum class GroupOrder : std::uint8_t { as_written, reversed };
 
 /// The network of one size under one seed, with changes.
 struct ProbeRequest {
-  std::uint64_t nodes = 0, repetition = 0;
+  std::uint64_t nodes = 0;
+  std::uint64_t repetition = 0;
   std::vector<config::Override> set{};
   Hardware hardware = Hardware::as_described;
   Fidelity fidelity = Fidelity::real;         ///< the run of a miniature has the work and the messages of its real size
@@ -61,8 +62,7 @@ class Probes {
   /// seeds.
   [[nodiscard]] std::optional<SpeedFactor> gain_without(Limit limit, std::uint64_t seeds);
   /// Repeats a network for longer, beside its runs under so many of the first seeds. Returns null if this network, or
-  /// the unchanged one, has no longer run. A warm-up does not depend on the size, so a miniature answers if it has
-  /// none.
+  /// the unchanged one, has no longer run. The result is that of the miniature, if this shows no warm-up.
   [[nodiscard]] std::shared_ptr<const LongRun> long_run(std::uint64_t nodes, std::uint64_t seeds,
                                                         const std::vector<config::Override>& set = {});
   /// Returns the runs of a network under so many of the first seeds; none if one of them fails or is missing.

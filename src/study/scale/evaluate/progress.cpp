@@ -14,24 +14,33 @@ void SearchProgress::begin(SearchStage stage) {
   runs_of_stage_ = 0;
 }
 
-// The text decides a tie, so that the order of the offers does not.
 void SearchProgress::offer(double penalised_time, DecidedDesign design) {
+  // Break a tie by the text of the changes, so that the order of the offers does not matter.
   std::pair rank{penalised_time, text_of_changes(design.set)};
   if (std::isinf(penalised_time) || rank >= rank_) return;
   rank_ = std::move(rank);
   best_ = std::move(design);
 }
 
-// The number of a stage's runs is not known in advance. So the share approaches the stage's end, and is halfway there
-// after the typical number.
 double SearchProgress::share() const {
+  // Each stage covers a span of the progress.
   struct Span {
-    double begin = 0, end = 0, typical_runs = 0;
+    double begin = 0;
+    double end = 0;
+    double typical_runs = 0;
   };
-  constexpr std::array kSpans{Span{0, 0.02, 10}, Span{0.02, 0.3, 200}, Span{0.3, 0.42, 40}, Span{0.42, 0.45, 10},
-                              Span{0.45, 1, 100}};
+  constexpr std::array kSpans{
+      Span{0, 0.02, 10},     // limits
+      Span{0.02, 0.3, 200},  // climb
+      Span{0.3, 0.42, 40},   // race
+      Span{0.42, 0.45, 10},  // promise
+      Span{0.45, 1, 100},    // advice
+  };
+  // Approach the end of the span, and be halfway there after the typical number of runs. The real number is not known
+  // in advance.
   const Span& span = kSpans.at(static_cast<std::size_t>(stage_));
-  return span.begin + (span.end - span.begin) * runs_of_stage_ / (runs_of_stage_ + span.typical_runs);
+  const double width = span.end - span.begin;
+  return span.begin + width * runs_of_stage_ / (runs_of_stage_ + span.typical_runs);
 }
 
 }  // namespace stakemine::study

@@ -36,7 +36,7 @@ class SearchProgress {
  private:
   SearchStage stage_ = SearchStage::limits;
   double runs_of_stage_ = 0;
-  std::pair<double, std::string> rank_{INFINITY, ""};
+  std::pair<double, std::string> rank_{INFINITY, ""};  // the penalised time of `best_`, and the text of its changes
   std::optional<DecidedDesign> best_;
 };
 

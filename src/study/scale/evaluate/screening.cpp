@@ -54,7 +54,7 @@ double Screening::min_effective_time(std::uint64_t nodes) {
   if (scorer_.has_target()) return 0;  // Settings may also change the number of rounds to a target.
   const Screened written = screen({nodes});
   if (!written.is_usable()) return 0;
-  return written.effective_time / scorer_.most_gain(written.runs);
+  return written.effective_time / scorer_.max_gain(written.runs);
 }
 
 }  // namespace stakemine::study
