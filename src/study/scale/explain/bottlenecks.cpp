@@ -11,116 +11,163 @@
 namespace stakemine::study {
 namespace {
 
+// Names the last test that a limit has had.
 enum class Tested : std::uint8_t { in_miniature, first_seed, all_seeds };
 
+// A limit that may be the bottleneck.
 struct Suspect {
   NamedLimit limit;
   std::optional<Limit> of_study{};  // if the study has its own trials without it
   Tested tested = Tested::in_miniature;
-  std::optional<SpeedFactor> factor{};
-  double most_gain = 0;  // after the first test
+  std::optional<SpeedFactor> factor{};  // from the last test
+  double max_gain = 0;                  // an upper bound, from the first test
 
-  // Faults and stragglers may not strike under the first seed.
-  [[nodiscard]] bool is_by_chance() const {
-    return !of_study && std::ranges::any_of(limit.relief, [](const FieldChange& one) {
-      return one.limit() == "faults" || one.path.back() == "slowdown";
-    });
+  // Whether the limit consists of faults or stragglers, which may not strike under the first seed.
+  [[nodiscard]] bool strikes_at_random() const {
+    const auto is_random = [](const FieldChange& field) {
+      return field.limit() == "faults" || field.path.back() == "slowdown";
+    };
+    return !of_study && std::ranges::any_of(limit.relief, is_random);
   }
 };
 
+// Gives each suspect further tests as long as it may be the bottleneck.
 class BottleneckRace {
  public:
   BottleneckRace(const Comparison& comparison, std::vector<Suspect> suspects)
       : comparison_(comparison), evaluator_(comparison.evaluator()), suspects_(std::move(suspects)) {}
 
   std::vector<LimitGain> run() {
-    std::vector<Suspect*> by_gain = map_together(suspects_, [this](Suspect& one) {
-      make_first_test(one);
-      return &one;
-    });
-    std::ranges::stable_sort(by_gain, std::greater{}, &Suspect::most_gain);
-    const auto is_open = [this](const Suspect* one) { return needs_next_test(*one); };
-    for (bool had_leader = false; std::ranges::any_of(by_gain, is_open);) {
-      Suspect& next = **std::ranges::find_if(by_gain, is_open);
-      while (needs_next_test(next)) make_next_test(next);
-      if (gain_of_bottleneck() > 1 && !std::exchange(had_leader, true)) test_minor_limits_at_once();
+    // Give all suspects their first test, and rank them by the gain that they may have.
+    for_each_together(suspects_, [this](Suspect& suspect) { make_first_test(suspect); });
+    std::vector<Suspect*> by_gain;
+    by_gain.reserve(suspects_.size());
+    for (Suspect& suspect : suspects_) by_gain.push_back(&suspect);
+    std::ranges::stable_sort(by_gain, std::greater{}, &Suspect::max_gain);
+
+    // Finish the tests of the best open suspect, until none is open.
+    const auto is_open = [this](const Suspect* suspect) { return needs_next_test(*suspect); };
+    bool has_tested_minor_limits = false;
+    while (std::ranges::any_of(by_gain, is_open)) {
+      Suspect* const next = *std::ranges::find_if(by_gain, is_open);
+      while (needs_next_test(*next)) make_next_test(*next);
+      const bool has_leader = gain_of_bottleneck() > 1;
+      if (has_leader && !has_tested_minor_limits) {
+        test_minor_limits_at_once();
+        has_tested_minor_limits = true;
+      }
     }
-    std::erase_if(suspects_, [](const Suspect& one) { return one.of_study && one.tested != Tested::in_miniature; });
+
+    // Leave out the limits whose gains follow from the study's own trials.
+    std::erase_if(suspects_,
+                  [](const Suspect& suspect) { return suspect.of_study && suspect.tested != Tested::in_miniature; });
     return gains();
   }
 
  private:
-  void make_first_test(Suspect& one) {
-    if (const std::optional<Preview> preview = comparison_.preview(one.limit.relief)) {
-      one.factor = SpeedFactor{preview->gain};
-      one.most_gain = preview->most_gain;
+  // Tests a suspect in the miniature, or else at the real size.
+  void make_first_test(Suspect& suspect) {
+    if (const std::optional<Preview> preview = comparison_.preview(suspect.limit.relief)) {
+      suspect.factor = SpeedFactor{preview->gain};
+      suspect.max_gain = preview->max_gain;
       return;
     }
-    make_next_test(one);
-    one.most_gain = one.factor ? one.factor->value : 0;
-    if (one.is_by_chance()) make_next_test(one);  // Its runs need not wait.
+    make_next_test(suspect);
+    suspect.max_gain = suspect.factor ? suspect.factor->value : 0;
+    // Run all seeds of a random limit at once, because it needs them in any case.
+    if (suspect.strikes_at_random()) make_next_test(suspect);
   }
 
-  void make_next_test(Suspect& one) {
-    const bool is_first = one.tested == Tested::in_miniature;
-    one.tested = is_first ? Tested::first_seed : Tested::all_seeds;
-    if (one.of_study) {
-      const std::uint64_t seeds = is_first ? 1 : evaluator_.study().repetitions(comparison_.nodes());
-      one.factor = evaluator_.gain_without(*one.of_study, seeds);
+  // Tests a suspect at the real size: first under one seed, and the next time under all.
+  void make_next_test(Suspect& suspect) {
+    const bool uses_first_seed = suspect.tested == Tested::in_miniature;
+    suspect.tested = uses_first_seed ? Tested::first_seed : Tested::all_seeds;
+    if (suspect.of_study) {
+      const std::uint64_t seeds = uses_first_seed ? 1 : evaluator_.study().repetitions(comparison_.nodes());
+      suspect.factor = evaluator_.gain_without(*suspect.of_study, seeds);
+    } else if (uses_first_seed) {
+      suspect.factor = comparison_.first_factor(suspect.limit.relief);
     } else {
-      one.factor = is_first ? comparison_.first_factor(one.limit.relief) : comparison_.factor(one.limit.relief);
+      suspect.factor = comparison_.factor(suspect.limit.relief);
     }
   }
 
-  // If a miniature is much faster than its network, its bounds exclude no limit. One run at the real size then removes
-  // all that seem minor. None of them gains more alone, unless they spoil each other, which the miniature would show.
+  // Whether a suspect waits for its first test at the real size, although its gain in the miniature is far from
+  // winning.
+  [[nodiscard]] bool seems_minor(const Suspect& suspect) {
+    if (suspect.tested != Tested::in_miniature || suspect.strikes_at_random()) return false;
+    if (!needs_next_test(suspect)) return false;
+    const double gain = suspect.factor->value;
+    const bool does_harm = kLeastGain * gain < 1;
+    return !does_harm && !may_win_on_all_seeds(gain);
+  }
+
+  // Tries to exclude all limits that seem minor by one run at the real size, in which all of them are relieved. This
+  // helps if a miniature is much faster than its network, because its upper bounds then exclude no limit.
   void test_minor_limits_at_once() {
     constexpr std::size_t kMinLimits = 3;
     std::vector<Suspect*> minor;
-    Change all;
-    double largest = 0;
-    for (Suspect& one : suspects_) {
-      if (one.tested != Tested::in_miniature || one.is_by_chance() || !needs_next_test(one)) continue;
-      if (kLeastGain * one.factor->value < 1 || may_win_on_all_seeds(one.factor->value)) continue;
-      minor.push_back(&one);
-      all = all + one.limit.relief;
-      largest = std::max(largest, one.factor->value);
+    Change all_reliefs;
+    double best_single_gain = 0;
+    for (Suspect& suspect : suspects_) {
+      if (!seems_minor(suspect)) continue;
+      minor.push_back(&suspect);
+      all_reliefs = all_reliefs + suspect.limit.relief;
+      best_single_gain = std::max(best_single_gain, suspect.factor->value);
     }
-    if (minor.size() < kMinLimits || kLeastGain * comparison_.preview(all).value_or(Preview{0}).gain < largest) return;
-    if (const std::optional<SpeedFactor> factor = comparison_.first_factor(all);
-        factor && !may_win_on_all_seeds(factor->value))
-      for (Suspect* const one : minor) one->most_gain = one->factor->value;
+    if (minor.size() < kMinLimits) return;
+
+    // Check in the miniature that the reliefs do not spoil each other. None of them then gains more alone.
+    const std::optional<Preview> preview = comparison_.preview(all_reliefs);
+    const double joint_gain = preview ? preview->gain : 0;
+    if (kLeastGain * joint_gain < best_single_gain) return;
+
+    // If they cannot win even together, lower their upper bounds to their gains in the miniature.
+    const std::optional<SpeedFactor> factor = comparison_.first_factor(all_reliefs);
+    if (!factor || may_win_on_all_seeds(factor->value)) return;
+    for (Suspect* const suspect : minor) suspect->max_gain = suspect->factor->value;
   }
 
-  // The square root is half of a gain on a logarithmic scale. The other seeds may make up for that much.
+  // Whether a gain is at least half of the bottleneck's, on a logarithmic scale. The other seeds may make up for that
+  // much.
   [[nodiscard]] bool may_win_on_all_seeds(double gain) {
-    return gain >= std::sqrt(std::max(kLeastGain, gain_of_bottleneck()));
+    const double gain_to_beat = std::max(kLeastGain, gain_of_bottleneck());
+    return gain >= std::sqrt(gain_to_beat);
   }
 
-  [[nodiscard]] bool needs_next_test(const Suspect& one) {
-    if (one.tested == Tested::all_seeds) return false;
-    if (one.tested == Tested::first_seed)
-      return !one.factor || one.is_by_chance() || may_win_on_all_seeds(one.factor->value);
-    if (one.is_by_chance()) return may_win_on_all_seeds(one.most_gain);
-    return one.most_gain >= std::max(kLeastGain, part_of_gain(gain_of_bottleneck(), kAlikeGain));
+  // Whether a suspect has a test left, and may still be the bottleneck.
+  [[nodiscard]] bool needs_next_test(const Suspect& suspect) {
+    if (suspect.tested == Tested::all_seeds) return false;
+    if (suspect.tested == Tested::first_seed) {
+      const bool is_unknown = !suspect.factor || suspect.strikes_at_random();
+      return is_unknown || may_win_on_all_seeds(suspect.factor->value);
+    }
+    // The suspect has run only in the miniature, so its upper bound decides.
+    if (suspect.strikes_at_random()) return may_win_on_all_seeds(suspect.max_gain);
+    const double alike_gain = std::max(kLeastGain, part_of_gain(gain_of_bottleneck(), kAlikeGain));
+    return suspect.max_gain >= alike_gain;
   }
 
-  // Returns 1 as long as the leader has not had all its tests.
+  // Returns the gain of the limit that leads so far; 1 as long as that limit has not had all its tests.
   [[nodiscard]] double gain_of_bottleneck() {
     const std::vector<LimitGain> all = gains();
     const LimitGain* const leader = bottleneck_of(all);
-    const auto is_settled_leader = [&](const Suspect& one) {
-      return one.tested == Tested::all_seeds && one.limit.name == leader->limit;
+    if (leader == nullptr) return 1;
+    const auto is_fully_tested_leader = [&](const Suspect& suspect) {
+      return suspect.tested == Tested::all_seeds && suspect.limit.name == leader->limit;
     };
-    return leader != nullptr && std::ranges::any_of(suspects_, is_settled_leader) ? leader->factor.value : 1;
+    return std::ranges::any_of(suspects_, is_fully_tested_leader) ? leader->factor.value : 1;
   }
 
+  // Lists the suspects that have a factor.
   [[nodiscard]] std::vector<LimitGain> gains() {
     std::vector<LimitGain> all;
-    for (const Suspect& one : suspects_)
-      if (one.factor)
-        all.push_back({std::string{one.limit.name}, *one.factor, overrides_of(one.limit.relief),
-                       one.tested == Tested::in_miniature ? evaluator_.miners_of_miniature(comparison_.nodes()) : 0});
+    for (const Suspect& suspect : suspects_) {
+      if (!suspect.factor) continue;
+      LimitGain gain{std::string{suspect.limit.name}, *suspect.factor, overrides_of(suspect.limit.relief)};
+      if (suspect.tested == Tested::in_miniature) gain.miniature = evaluator_.miners_of_miniature(comparison_.nodes());
+      all.push_back(std::move(gain));
+    }
     return all;
   }
 
@@ -137,9 +184,12 @@ std::vector<LimitGain> measure_limits(Evaluator& evaluator) {
   if (!comparison) return {};
   const experiment::ExperimentConfig config = base_of_size(study, comparison->nodes());
   std::vector<Suspect> suspects;
-  for (const Limit limit : limits_of(config))
-    suspects.push_back({{name_of(limit), change_of_overrides(changes_without(limit, config))}, limit});
-  for (NamedLimit& limit : ReliefSearch{config, *comparison}.further_limits()) suspects.push_back({std::move(limit)});
+  for (const Limit limit : limits_of(config)) {
+    Change relief = change_of_overrides(changes_without(limit, config));
+    suspects.push_back({.limit = {name_of(limit), std::move(relief)}, .of_study = limit});
+  }
+  ReliefSearch reliefs{config, *comparison};
+  for (NamedLimit& limit : reliefs.further_limits()) suspects.push_back({.limit = std::move(limit)});
   return BottleneckRace{*comparison, std::move(suspects)}.run();
 }
 

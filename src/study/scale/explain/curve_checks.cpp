@@ -8,13 +8,14 @@
 namespace stakemine::study {
 namespace {
 
-// The useful work per second ranks the sizes under both strong and weak scaling.
+// Returns the size with the most useful work per second. This figure ranks sizes under both strong and weak scaling.
 std::uint64_t best_size(const ScaleStudy& study, Probes& probes) {
-  return std::ranges::max(study.sizes(), {}, [&](std::uint64_t nodes) {
+  const auto throughput = [&](std::uint64_t nodes) {
     const std::vector<Probe> runs = probes.run_seeds(nodes, study.repetitions(nodes));
     const double work = mean_of_runs(runs, &Probe::work);
     return work > 0 ? work / mean_of_runs(runs, &Probe::round_s) : 0;
-  });
+  };
+  return std::ranges::max(study.sizes(), {}, throughput);
 }
 
 }  // namespace
@@ -24,8 +25,11 @@ std::map<std::uint64_t, std::shared_ptr<const LongRun>> repeat_sizes(const Scale
   if (target_of(study)) return found;
   const auto repeat = [&](std::uint64_t nodes) { found[nodes] = probes.long_run(nodes, study.repetitions(nodes)); };
   for_each_together(std::array{study.sizes().back(), best_size(study, probes)}, repeat);
-  if (std::ranges::any_of(found, [](const auto& one) { return one.second != nullptr && one.second->misleads(); }))
-    for_each_together(study.sizes(), repeat);
+  const auto differs = [](const auto& entry) {
+    const std::shared_ptr<const LongRun>& longer = entry.second;
+    return longer != nullptr && longer->misleads();
+  };
+  if (std::ranges::any_of(found, differs)) for_each_together(study.sizes(), repeat);
   return found;
 }
 

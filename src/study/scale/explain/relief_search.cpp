@@ -14,9 +14,11 @@
 namespace stakemine::study {
 namespace {
 
-// A change must keep these shares of its gain when it loses fields or gets moderate values. A further limit is advised
-// if it has the last share of the best gain.
-constexpr double kKeptByFewerFields = 0.9, kKeptByModerateValues = 0.95, kSecondaryGain = 0.25;
+// A change must keep these shares of its gain when it loses fields, and when it gets moderate values.
+constexpr double kKeptByFewerFields = 0.9;
+constexpr double kKeptByModerateValues = 0.95;
+// A further limit is advised if it has this share of the best gain.
+constexpr double kSecondaryGain = 0.25;
 
 // Finds few of the parts that together still reach a gain, by halving (QuickXplain; Junker 2004). One part among n
 // takes at most 2 log n runs. After its last run, it keeps the parts that it has not examined.
@@ -38,6 +40,7 @@ class Narrowing {
     return change;
   }
 
+  // Drops a range of parts if the others still reach the gain. Returns whether it has done so.
   bool try_without(std::size_t begin, std::size_t end) {
     const auto keep = [&](bool is_kept) {
       for (std::size_t part = begin; part < end; ++part) is_kept_[part] = is_kept;
@@ -49,13 +52,15 @@ class Narrowing {
     return false;
   }
 
-  // At least one part of the range is needed.
+  // Drops the needless parts of a range, of which at least one part is needed.
   void narrow(std::size_t begin, std::size_t end) {
     if (end - begin < 2 || runs_left_ <= 0) return;
     const std::size_t middle = begin + (end - begin) / 2;
-    if (!try_without(middle, end)) {
+    const bool has_dropped_second_half = try_without(middle, end);
+    if (!has_dropped_second_half) {
       narrow(middle, end);
-      if (try_without(begin, middle)) return;
+      const bool has_dropped_first_half = try_without(begin, middle);
+      if (has_dropped_first_half) return;
     }
     narrow(begin, middle);
   }
@@ -69,7 +74,8 @@ class Narrowing {
 
 constexpr std::string_view kVerificationLimit = "verification";
 
-// Reputations need the outcomes of checks, so they go too.
+// Returns the change that removes the verification, and with it the reputations, which need the outcomes of checks. It
+// also removes the coordinator's speed.
 Change without_verification(const experiment::ExperimentConfig& config) {
   static const config::FieldOptions kNone{.relief = config::becomes("", kVerificationLimit)};
   if (!config.protocol.verification) return {};
@@ -83,7 +89,8 @@ Change without_verification(const experiment::ExperimentConfig& config) {
 // Returns the fitted deadline for ratings, if the written one is longer and some validator keeps the others waiting.
 Change shorter_rating_deadline(const experiment::ExperimentConfig& config, const Comparison& comparison) {
   static const config::FieldOptions kFitted{.relief = config::becomes("", kRatingDeadlineLimit)};
-  const auto ratings = config.consensus ? config.consensus.make()->ratings() : std::nullopt;
+  if (!config.consensus) return {};
+  const auto ratings = config.consensus.make()->ratings();
   if (!ratings || !ratings->deadline) return {};
   const double written_s = seconds(*ratings->deadline);
   const std::optional<double> needed_s = comparison.evaluator().time_of_validators_s(comparison.nodes(), {});
@@ -104,49 +111,67 @@ Change joined_changes(std::span<const Change> changes) {
 
 ReliefSearch::ReliefSearch(const experiment::ExperimentConfig& config, const Comparison& comparison)
     : config_(config), comparison_(comparison) {
-  // If speeds multiply the weights, equal weights are work by speed, which is a design of its own.
+  // Count stake as a limit only if no speeds multiply the weights. Otherwise equal weights are work by speed, which is
+  // a design of its own.
   const bool has_stake_limit = std::ranges::count(limits_of(config), Limit::stake) > 0 &&
                                config.allocation_or_default().speed == stake::SpeedSource::none;
   for (FieldChange& changed : reliefs_of(config)) {
     if (changed.limit() == name_of(Limit::stake) && !has_stake_limit) continue;
+    // Keep a time limit only if a longer value helps.
     if (changed.kind() == config::Relief::Kind::shortens) {
       std::optional<FieldChange> longer = comparison.lengthened(changed);
       if (!longer) continue;
       changed = std::move(*longer);
     }
-    const auto same = std::ranges::find(limits_, changed.limit(), [](const auto& all) { return all[0].limit(); });
-    (same == limits_.end() ? limits_.emplace_back() : *same).push_back(std::move(changed));
+    // Add the field to the group of its limit.
+    const auto limit_of_group = [](const Change& fields) { return fields.front().limit(); };
+    const auto found = std::ranges::find(limits_, changed.limit(), limit_of_group);
+    Change& group = found != limits_.end() ? *found : limits_.emplace_back();
+    group.push_back(std::move(changed));
   }
 }
 
 std::vector<NamedLimit> ReliefSearch::further_limits() {
-  const std::vector<Limit> released = limits_of(config_);
+  // List the limits that the descriptions of the fields name.
+  const std::vector<Limit> of_study = limits_of(config_);
   std::vector<NamedLimit> named;
-  for (const Change& limit : limits_) {
-    const std::string_view name = limit.front().limit();
-    if (std::ranges::any_of(released, [&](Limit one) { return name_of(one) == name; })) continue;
-    named.push_back({name, limit});
+  for (const Change& relief : limits_) {
+    const std::string_view name = relief.front().limit();
+    const bool is_of_study = std::ranges::any_of(of_study, [&](Limit limit) { return name_of(limit) == name; });
+    if (!is_of_study) named.push_back({name, relief});
   }
+
+  // Keep only the first field of the relief of the rounding, if that gains more without the finer shards. These give
+  // more miners work, whose results may take more time than the better balance saves.
   auto [mismatch, rounding] = imbalance_limits(config_, comparison_.base());
-  // Finer shards give more miners work, and their results may cost more than the better balance gains.
-  const Comparison small = comparison_.in_miniature();
-  if (rounding.size() > 1 && small.gain({rounding.front()}) > small.gain(rounding)) rounding.resize(1);
+  if (rounding.size() > 1) {
+    const Comparison miniature = comparison_.in_miniature();
+    const bool gains_more_alone = miniature.gain({rounding.front()}) > miniature.gain(rounding);
+    if (gains_more_alone) rounding.resize(1);
+  }
   Change slowdowns = joined_changes(limits_);
-  std::erase_if(slowdowns, [](const FieldChange& one) { return one.path.back() != "slowdown"; });
-  for (const auto& [name, limit] :
-       {std::pair{kMismatchLimit, mismatch}, std::pair{kRoundingLimit, rounding}, std::pair{kStragglerLimit, slowdowns},
-        std::pair{kUnequalShardsLimit, equal_shards(config_)},
-        std::pair{kLargeChunksLimit, smaller_chunks(config_, comparison_.base())},
-        std::pair{kVerificationLimit, without_verification(config_)},
-        std::pair{kRatingDeadlineLimit, shorter_rating_deadline(config_, comparison_)}})
-    if (!limit.empty()) named.push_back({name, limit});
+  std::erase_if(slowdowns, [](const FieldChange& field) { return field.path.back() != "slowdown"; });
+
+  // Add the limits that no description names, as far as they apply.
+  const auto add = [&](std::string_view name, Change relief) {
+    if (!relief.empty()) named.push_back({name, std::move(relief)});
+  };
+  add(kMismatchLimit, std::move(mismatch));
+  add(kRoundingLimit, std::move(rounding));
+  add(kStragglerLimit, std::move(slowdowns));
+  add(kUnequalShardsLimit, equal_shards(config_));
+  add(kLargeChunksLimit, smaller_chunks(config_, comparison_.base()));
+  add(kVerificationLimit, without_verification(config_));
+  add(kRatingDeadlineLimit, shorter_rating_deadline(config_, comparison_));
   return named;
 }
 
-// One field may make the change of a whole limit illegal or harmful. Then its halves are tried.
+// Returns a change with its gain. One field may make the change of a whole limit illegal or harmful, and then the
+// better half is returned. \param depth how often a change may be halved.
 ProposedChange ReliefSearch::best_part(const Change& change, int depth) {
   const double gain = comparison_.gain(change);
-  if (gain > 0 || change.size() < 2 || depth == 0 || comparison_.is_stalled()) return {change, change, gain};
+  const bool may_halve = change.size() >= 2 && depth != 0 && !comparison_.is_stalled();
+  if (gain > 0 || !may_halve) return {.complete = change, .moderate = change, .gain = gain};
   const auto middle = change.begin() + std::ssize(change) / 2;
   const ProposedChange first = best_part({change.begin(), middle}, depth - 1);
   const ProposedChange second = best_part({middle, change.end()}, depth - 1);
@@ -155,46 +180,58 @@ ProposedChange ReliefSearch::best_part(const Change& change, int depth) {
 
 std::vector<ProposedChange> ReliefSearch::search() {
   constexpr std::size_t kMaxLimits = 3;
-  std::vector<Change> advisable = limits_;  // Nobody can choose to have no faults.
-  std::erase_if(advisable, [](const Change& one) { return one.front().limit() == "faults"; });
-  std::vector<ProposedChange> tried = map_together(advisable, [this](const Change& one) { return best_part(one, 2); });
+  constexpr int kMaxHalvings = 2;
+  // Relieve each limit alone, except the faults. Nobody can choose to have none.
+  std::vector<Change> advisable = limits_;
+  std::erase_if(advisable, [](const Change& relief) { return relief.front().limit() == "faults"; });
+  std::vector<ProposedChange> tried =
+      map_together(advisable, [this](const Change& relief) { return best_part(relief, kMaxHalvings); });
   std::ranges::stable_sort(tried, std::greater<>{}, &ProposedChange::gain);
-  // More shards are another job, so their gain must not hide the limits of this one.
-  double best_gain = 0;
-  for (const ProposedChange& change : tried)
-    if (change.complete[0].kind() != config::Relief::Kind::one_per_miner) best_gain = std::max(best_gain, change.gain);
-  tried.resize(std::min(tried.size(), kMaxLimits));
-  std::erase_if(tried, [&](const ProposedChange& one) {
-    return one.gain < std::max(kLeastGain, part_of_gain(best_gain, kSecondaryGain));
-  });
-  std::vector<ProposedChange> changes =
-      map_together(tried, [this](const ProposedChange& one) { return smallest(one.complete, kLargestPurchase); });
 
-  // Limits that hide each other gain only together.
+  // Find the best gain without more shards. These are another job, so their gain must not hide the limits of this one.
+  double best_gain = 0;
+  for (const ProposedChange& change : tried) {
+    const bool adds_shards = change.complete.front().kind() == config::Relief::Kind::one_per_miner;
+    if (!adds_shards) best_gain = std::max(best_gain, change.gain);
+  }
+
+  // Keep the few best changes that gain enough, and make them as small as possible.
+  tried.resize(std::min(tried.size(), kMaxLimits));
+  const double min_gain = std::max(kLeastGain, part_of_gain(best_gain, kSecondaryGain));
+  std::erase_if(tried, [&](const ProposedChange& change) { return change.gain < min_gain; });
+  const auto minimise = [this](const ProposedChange& change) { return smallest(change.complete, kLargestPurchase); };
+  std::vector<ProposedChange> changes = map_together(tried, minimise);
+
+  // Without a clear gain, relieve all limits at once. Limits that hide each other gain only together.
   constexpr double kMinCombinedGain = 1.25;
   if (best_gain >= kClearGain || advisable.size() < 2) return changes;
-  const double gain = comparison_.gain(joined_changes(advisable));
-  if (gain < (changes.empty() ? kMinCombinedGain : kClearGain * best_gain)) return changes;
-  changes.push_back(
-      smallest(Narrowing{comparison_, advisable, part_of_gain(gain, kKeptByFewerFields)}.run(), kLargestPurchase));
+  const double combined_gain = comparison_.gain(joined_changes(advisable));
+  const double required_gain = changes.empty() ? kMinCombinedGain : kClearGain * best_gain;
+  if (combined_gain < required_gain) return changes;
+  const Change needed = Narrowing{comparison_, advisable, part_of_gain(combined_gain, kKeptByFewerFields)}.run();
+  changes.push_back(smallest(needed, kLargestPurchase));
   return changes;
 }
 
-ProposedChange ReliefSearch::smallest(const Change& all, double most_factor) {
-  std::vector<Change> fields;
-  for (const FieldChange& changed : all) fields.push_back({changed});
-  const auto wanted = [&](const Change& change, double share) {
+ProposedChange ReliefSearch::smallest(const Change& all, double max_factor) {
+  constexpr double kFirstFactorIfStalled = 4;
+  const auto gain_to_keep = [&](const Change& change, double share) {
     return std::max(kLeastGain, part_of_gain(comparison_.gain(change), share));
   };
+  // Drop the fields that add little to the gain, and limit the purchases.
+  std::vector<Change> single_fields;
+  for (const FieldChange& changed : all) single_fields.push_back({changed});
   ProposedChange change;
-  change.complete = Narrowing{comparison_, fields, wanted(all, kKeptByFewerFields)}.run();
-  change.moderate = within_factor(change.complete, most_factor);
-  // If one field causes all of the time, a gain of g needs a change of that field by the factor g. If it causes only a
-  // part, the same gain needs a larger change. So the factor starts at the gain, and grows until it is enough.
-  const double least_factor = comparison_.is_stalled() ? 4 : std::max(1.0, comparison_.gain(change.moderate));
-  const double wanted_gain = wanted(change.moderate, kKeptByModerateValues);
-  for (const double more : {1, 4, 20, 100, 1000}) {
-    Change moderate = moderated(change.moderate, least_factor * more);
+  change.complete = Narrowing{comparison_, single_fields, gain_to_keep(all, kKeptByFewerFields)}.run();
+  change.moderate = within_factor(change.complete, max_factor);
+
+  // Find a small factor for the values: start at the gain, and grow until it is enough. If one field causes all of the
+  // time, a gain of g needs a change of that field by the factor g. If it causes only a part, it needs a larger change.
+  double first_factor = kFirstFactorIfStalled;
+  if (!comparison_.is_stalled()) first_factor = std::max(1.0, comparison_.gain(change.moderate));
+  const double wanted_gain = gain_to_keep(change.moderate, kKeptByModerateValues);
+  for (const double growth : {1, 4, 20, 100, 1000}) {
+    Change moderate = moderated(change.moderate, first_factor * growth);
     if (comparison_.gain(moderate) < wanted_gain) continue;
     change.moderate = std::move(moderate);
     break;

@@ -49,8 +49,8 @@ class ReliefSearch {
   [[nodiscard]] std::vector<ProposedChange> search();
 
   /// Makes a change as small as its gain allows: first fewer fields, then values nearer to the present ones.
-  /// \param most_factor by which a purchase may change a number; may be infinite.
-  [[nodiscard]] ProposedChange smallest(const Change& all, double most_factor);
+  /// \param max_factor by which a purchase may change a number; may be infinite.
+  [[nodiscard]] ProposedChange smallest(const Change& all, double max_factor);
 
  private:
   [[nodiscard]] ProposedChange best_part(const Change& change, int depth);

@@ -12,44 +12,62 @@
 namespace stakemine::study {
 namespace {
 
-// The limit of the nodes' links also covers the links between regions or in a graph. An advice names those it means.
+// Replaces the name of the nodes' links in `limits` by the names of the links that the change means. That limit also
+// covers the links between regions or in a graph.
 void name_links(const ProposedChange& change, const experiment::ExperimentConfig& config, const Comparison& comparison,
                 std::vector<std::string>& limits) {
-  const std::string_view of_nodes = name_of(Limit::links);
-  if (std::erase(limits, of_nodes) == 0) return;
-  std::map<Limit, Change> kinds;
-  for (const FieldChange& field : of_limit(change.complete, of_nodes)) kinds[limit_of_link(field)].push_back(field);
-  // A kind of link that gains nothing alone is named only if no kind does, which means that they all limit together.
-  const auto is_idle = [&](const auto& kind) { return comparison.gain(kind.second) < kLeastGain; };
-  if (kinds.size() > 1 && !std::ranges::all_of(kinds, is_idle)) std::erase_if(kinds, is_idle);
-  for (const auto& kind : kinds)
-    limits.push_back(name_of_links(kind.first, of_limit(change.moderate, of_nodes), config));
+  const std::string_view all_links = name_of(Limit::links);
+  const std::size_t erased = std::erase(limits, all_links);
+  if (erased == 0) return;
+  std::map<Limit, Change> fields_by_kind;
+  for (const FieldChange& field : of_limit(change.complete, all_links))
+    fields_by_kind[limit_of_link(field)].push_back(field);
+
+  // Drop the kinds of links that gain nothing alone. If no kind does, they limit together, and all of them stay.
+  const auto is_idle = [&](const auto& kind_and_fields) {
+    return comparison.gain(kind_and_fields.second) < kLeastGain;
+  };
+  const bool has_kind_that_gains = fields_by_kind.size() > 1 && !std::ranges::all_of(fields_by_kind, is_idle);
+  if (has_kind_that_gains) std::erase_if(fields_by_kind, is_idle);
+
+  for (const auto& [kind, fields] : fields_by_kind)
+    limits.push_back(name_of_links(kind, of_limit(change.moderate, all_links), config));
 }
 
 // Returns the key of the price that the config lacks for the machines which this field adds; else null.
 const char* missing_price(const FieldChange& field, const experiment::ExperimentConfig& config) {
   const std::string& key = field.path.back();
   if (!config.prices) return nullptr;
-  if ((key == "aggregators" || key == "fan_in") && config.prices->aggregator_hour == 0) return "aggregator_hour";
-  return key == "servers" && config.prices->server_hour == 0 ? "server_hour" : nullptr;
+  const bool adds_aggregators = key == "aggregators" || key == "fan_in";
+  if (adds_aggregators && config.prices->aggregator_hour == 0) return "aggregator_hour";
+  if (key == "servers" && config.prices->server_hour == 0) return "server_hour";
+  return nullptr;
 }
 
-// Blames the limit whose removal gains most. A change that gains more than that is a limit of its own: compression,
-// for example, relieves all links at once.
+// Names the limit that explains the gain of a change, and makes the relief of that limit its complete form.
 void name_relieved_limit(ProposedChange& change, const experiment::ExperimentConfig& config,
                          const Comparison& comparison) {
   if (change.relieves.empty()) return;
+  // Among the limits that the change may relieve, find the one whose removal gains most.
   const Change reliefs = reliefs_of(config);
   Change strongest;
-  for (const std::string_view limit : change.relieves)
-    if (Change own = of_limit(reliefs, limit);
-        !own.empty() && comparison.gain(own) >= (strongest.empty() ? kLeastGain : comparison.gain(strongest)))
-      strongest = std::move(own);
+  for (const std::string_view limit : change.relieves) {
+    Change relief = of_limit(reliefs, limit);
+    if (relief.empty()) continue;
+    const double gain = comparison.gain(relief);
+    const double gain_to_reach = strongest.empty() ? kLeastGain : comparison.gain(strongest);
+    if (gain >= gain_to_reach) strongest = std::move(relief);
+  }
   if (strongest.empty()) return;
-  if (change.limit != strongest.front().limit() && !comparison.is_stalled() &&
-      comparison.gain(change.moderate) >= kLeastGain * comparison.gain(strongest))
-    return;
-  change.limit = strongest.front().limit();
+
+  // Let a change keep its limit if it gains clearly more than that. Compression, for example, relieves all links at
+  // once.
+  const std::string_view strongest_limit = strongest.front().limit();
+  if (change.limit != strongest_limit && !comparison.is_stalled()) {
+    const bool gains_more = comparison.gain(change.moderate) >= kLeastGain * comparison.gain(strongest);
+    if (gains_more) return;
+  }
+  change.limit = strongest_limit;
   change.complete = std::move(strongest);
 }
 
@@ -59,29 +77,47 @@ std::optional<Remedy> remedy_of_change(ProposedChange change, const experiment::
                                        const Comparison& comparison, Evidence evidence) {
   std::optional<Remedy> remedy = comparison.evaluator().confirm(comparison.nodes(), change.moderate, evidence);
   if (!remedy) return remedy;
-  const Comparison small = comparison.in_miniature();
-  name_relieved_limit(change, config, small);
   remedy->kind = change.kind;
-  remedy->adds_hardware = change.adds_hardware || (change.kind != AdviceKind::design);
+  remedy->adds_hardware = change.adds_hardware || change.kind != AdviceKind::design;
   remedy->caution = fmt::to_string(fmt::join(cautions_of(change.moderate, config), " "));
-  if (config.protocol.is_asynchronous()) remedy->check->idle_share.reset();  // Such a round has only a few updates.
+  // Drop the idle share of an asynchronous run, whose rounds have only a few updates.
+  if (config.protocol.is_asynchronous()) remedy->check->idle_share.reset();
+  const auto lacks_price = [&](const FieldChange& field) { return missing_price(field, config) != nullptr; };
+  if (std::ranges::any_of(change.moderate, lacks_price)) remedy->check->lacks_price = true;
+
+  // Name the limits: the one that explains the change, or else those of its fields.
+  const Comparison miniature = comparison.in_miniature();
+  name_relieved_limit(change, config, miniature);
   for (const FieldChange& field : change.moderate) {
-    if (std::ranges::count(remedy->limits, field.limit()) == 0) remedy->limits.emplace_back(field.limit());
-    if (missing_price(field, config) != nullptr) remedy->check->lacks_price = true;
+    const bool is_listed = std::ranges::count(remedy->limits, field.limit()) > 0;
+    if (!is_listed) remedy->limits.emplace_back(field.limit());
   }
-  if (!change.limit.empty()) remedy->limits = {std::string{change.limit}};
-  name_links(change, config, small, remedy->limits);
-  // A change of the design may also save time that belongs to other limits.
-  if (remedy->metric == "virtual_time_s")
-    remedy->time_share = small.saved_share(change.limit.empty() ? change.moderate : change.complete, change.complete);
+  const bool has_named_limit = !change.limit.empty();
+  if (has_named_limit) remedy->limits = {std::string{change.limit}};
+  name_links(change, config, miniature, remedy->limits);
+
+  // Measure the share of the time that the limit causes. If the limit is named, use only its relief, because a change
+  // of the design may also save time that belongs to other limits.
+  if (remedy->metric == "virtual_time_s") {
+    const Change& relief = has_named_limit ? change.complete : change.moderate;
+    remedy->time_share = miniature.saved_share(relief, change.complete);
+  }
   return remedy;
 }
 
 std::optional<ProposedChange> proposal_of(Designs& designs, const ScaleDesign& design, bool is_promised) {
-  if (designs.menu(design.nodes) == nullptr || designs.applied(design).change.empty()) return std::nullopt;
+  const bool can_be_run = designs.menu(design.nodes) != nullptr;
+  if (!can_be_run || designs.applied(design).change.empty()) return std::nullopt;
+
+  // Compare the design with the same size as written.
   const std::vector<ProbePair> pairs = paired_runs(designs.screen({design.nodes}).runs, designs.screen(design).runs);
   if (pairs.empty()) return std::nullopt;
-  if (!is_promised && (!best_aim(pairs).second.holds || designs.is_vetoed(design))) return std::nullopt;
+  if (!is_promised) {
+    const bool achieves_aim = best_aim(pairs).second.holds;
+    if (!achieves_aim || designs.is_vetoed(design)) return std::nullopt;
+  }
+
+  // Describe its change. The links and the roles of its values decide the kind of advice.
   const Change fields = designs.change_of(design).value_or(Change{});
   if (fields.empty()) return std::nullopt;
   ProposedChange change{.complete = fields,
@@ -89,7 +125,8 @@ std::optional<ProposedChange> proposal_of(Designs& designs, const ScaleDesign& d
                         .gain = mean_factor(pairs).value_or(SpeedFactor{}).value,
                         .kind = AdviceKind::design,
                         .limit = fields.front().limit()};
-  if (!of_limit(fields, name_of(Limit::links)).empty()) change.kind = AdviceKind::purchase;
+  const bool changes_links = !of_limit(fields, name_of(Limit::links)).empty();
+  if (changes_links) change.kind = AdviceKind::purchase;
   for (const auto& [setting, value] : designs.applied(design).entries) {
     if (value.change.empty()) continue;
     if (value.role == DesignRole::hardware) change.adds_hardware = true;
@@ -101,12 +138,15 @@ std::optional<ProposedChange> proposal_of(Designs& designs, const ScaleDesign& d
 
 std::optional<Remedy> remedy_of_design(Designs& designs, const ScaleDesign& design, Evidence evidence,
                                        const Change* promised) {
-  std::optional<ProposedChange> change = proposal_of(designs, design, promised != nullptr);
-  const std::optional<Comparison> comparison =
-      change ? Comparison::of(designs.evaluator(), design.nodes) : std::nullopt;
+  const bool is_promised = promised != nullptr;
+  std::optional<ProposedChange> change = proposal_of(designs, design, is_promised);
+  if (!change) return std::nullopt;
+  const std::optional<Comparison> comparison = Comparison::of(designs.evaluator(), design.nodes);
   if (!comparison) return std::nullopt;
-  if (promised != nullptr) {
-    change->moderate = change->complete = *promised;
+  if (is_promised) {
+    change->complete = *promised;
+    change->moderate = *promised;
+    // Give the time limits as FieldChange::set, so that the confirmation does not lengthen them.
     for (FieldChange& field : change->moderate)
       if (is_time_limit(field)) field.set = overrides_of({&field, 1});
   }
@@ -125,8 +165,8 @@ std::vector<std::string> cautions_of(const Change& change, const experiment::Exp
     if (config.prices && field.path.front() == "miners") add("The cost assumes that the price of a miner stays.");
     if (config.prices && field.limit() == name_of(Limit::links)) add("The cost leaves out the faster links.");
     if (field.is_drawn && !field.keeps_shape) add("One value replaces a whole table.");
-    if (const char* const price = missing_price(field, config))
-      add(fmt::format("The cost leaves out these machines; set `/prices/{}`.", price));
+    const char* const price_key = missing_price(field, config);
+    if (price_key != nullptr) add(fmt::format("The cost leaves out these machines; set `/prices/{}`.", price_key));
   }
   if (grows_job(change)) add("More shards are a larger job, so the factor compares the work in a second.");
   return cautions;

@@ -23,7 +23,7 @@ namespace stakemine::study {
 [[nodiscard]] std::optional<Remedy> remedy_of_design(Designs& designs, const ScaleDesign& design, Evidence evidence,
                                                      const Change* promised = nullptr);
 
-/// Returns the sentences that say what a change costs besides time, each once.
+/// Returns the sentences that name the drawbacks of a change, each once.
 [[nodiscard]] std::vector<std::string> cautions_of(const Change& change, const experiment::ExperimentConfig& config);
 
 /// Whether the change makes the job larger. More shards of the same length keep more miners busy, but the user's own

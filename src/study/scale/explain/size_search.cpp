@@ -18,42 +18,56 @@ namespace {
 
 // Whether a change asks for all fields of an earlier one, and gains little more.
 bool adds_nothing_to(const ProposedChange& change, const ProposedChange& earlier) {
-  return change.gain < kLeastGain * earlier.gain &&
-         std::ranges::all_of(earlier.moderate, [&](const FieldChange& field) {
-           return std::ranges::count(change.moderate, field.path, &FieldChange::path) > 0;
-         });
+  const bool gains_little_more = change.gain < kLeastGain * earlier.gain;
+  const auto is_in_change = [&](const FieldChange& field) {
+    return std::ranges::count(change.moderate, field.path, &FieldChange::path) > 0;
+  };
+  return gains_little_more && std::ranges::all_of(earlier.moderate, is_in_change);
 }
 
 // Removes the fields that contribute nothing to the gain. The search for few fields may have left some, and others lose
 // their effect when the values become moderate.
 void drop_idle_fields(ProposedChange& change, const Comparison& comparison) {
   constexpr std::size_t kMaxFields = 6;
-  constexpr double kKept = 0.99;
+  constexpr double kKeptShareOfGain = 0.99;
   if (change.gain < kLeastGain) return;
-  const double wanted = std::max(kLeastGain, kKept * change.gain);
+  const double wanted_gain = std::max(kLeastGain, kKeptShareOfGain * change.gain);
+  // Drops the selected fields, if the others still reach the gain.
   const auto try_without = [&](const auto& is_dropped) {
     Change fewer = change.moderate;
-    if (std::erase_if(fewer, is_dropped) == 0 || fewer.empty() || comparison.gain(fewer) < wanted) return;
+    const std::size_t dropped = std::erase_if(fewer, is_dropped);
+    if (dropped == 0 || fewer.empty()) return;
+    if (comparison.gain(fewer) < wanted_gain) return;
     std::erase_if(change.complete, is_dropped);
+    // If nothing is left of the complete relief, let the remaining fields stand for it.
     if (change.complete.empty()) change = {.complete = fewer, .moderate = {}, .kind = change.kind};
     if (change.kind == AdviceKind::purchase) change.kind = advice_kind_of(fewer);
     change.gain = comparison.gain(fewer);
     change.moderate = std::move(fewer);
   };
+
+  // Try without the fields of each limit.
   const Change all = change.moderate;
   std::set<std::string_view> limits;
   for (const FieldChange& field : all) limits.insert(field.limit());
-  for (const std::string_view limit : limits) try_without([&](const FieldChange& one) { return one.limit() == limit; });
+  for (const std::string_view limit : limits)
+    try_without([&](const FieldChange& field) { return field.limit() == limit; });
+
+  // If few fields are left, try without each of them.
   if (change.moderate.size() > kMaxFields) return;
-  for (const FieldChange& field : all) try_without([&](const FieldChange& one) { return one.path == field.path; });
+  for (const FieldChange& tested : all)
+    try_without([&](const FieldChange& field) { return field.path == tested.path; });
 }
 
+// Returns the smallest change that brings the worst elements to the level of the others; nothing if it gains too
+// little.
 std::optional<ProposedChange> best_levelling(const experiment::ExperimentConfig& config, const Comparison& comparison,
                                              ReliefSearch& reliefs) {
   const Levellings levellings = levellings_of(config, kLargestPurchase);
   const auto gain_of = [&](const Change& change) { return change.empty() ? 0 : comparison.gain(change); };
-  const double typical = gain_of(levellings.to_typical);
-  const bool needs_best = typical < kClearGain && gain_of(levellings.to_best) > kLeastGain * typical;
+  // Level to the best values only if the typical ones bring no clear gain, and the best ones bring notably more.
+  const double typical_gain = gain_of(levellings.to_typical);
+  const bool needs_best = typical_gain < kClearGain && gain_of(levellings.to_best) > kLeastGain * typical_gain;
   const Change& all = needs_best ? levellings.to_best : levellings.to_typical;
   if (gain_of(all) < kLeastGain) return std::nullopt;
   ProposedChange change = reliefs.smallest(all, std::numeric_limits<double>::infinity());
@@ -67,61 +81,117 @@ std::vector<ProposedChange> levellings_and_purchases(const experiment::Experimen
   const Comparison comparison = whole.in_short_runs();
   ReliefSearch reliefs{config, comparison};
   std::optional<ProposedChange> levelling;
-  std::vector<ProposedChange> changes, kept;
-  together({[&] { levelling = best_levelling(config, comparison, reliefs); }, [&] { changes = reliefs.search(); }});
+  std::vector<ProposedChange> changes;
+  together({
+      [&] { levelling = best_levelling(config, comparison, reliefs); },
+      [&] { changes = reliefs.search(); },
+  });
   if (levelling) changes.insert(changes.begin(), *levelling);
   for_each_together(changes, [&](ProposedChange& change) { drop_idle_fields(change, comparison); });
-  for (const ProposedChange& change : changes)
-    if (change.gain >= kLeastGain && std::ranges::none_of(kept, std::bind_front(adds_nothing_to, change)))
-      kept.push_back(change);
+
+  // Keep the changes that gain enough, unless they only extend an earlier one.
+  std::vector<ProposedChange> kept;
+  for (const ProposedChange& change : changes) {
+    const auto makes_it_needless = [&](const ProposedChange& earlier) { return adds_nothing_to(change, earlier); };
+    if (change.gain >= kLeastGain && std::ranges::none_of(kept, makes_it_needless)) kept.push_back(change);
+  }
   return kept;
 }
 
-// The values of one setting, such as two sizes of chunks, are alternatives. Only the best of each role is listed, and a
-// trade-off only if it is the best of all.
+// Lists the settings that gain alone. The values of one setting, such as two sizes of chunks, are alternatives. So only
+// the best of each role is listed, and a trade-off only if it is the best of all.
 std::vector<ProposedChange> single_settings(Designs& designs, std::uint64_t nodes) {
+  const Screened written = designs.screen({nodes});
+  const RoleRange roles{DesignRole::setting, DesignRole::trade_off};
   std::vector<ProposedChange> changes;
-  std::map<AdviceGroup, std::set<DesignRole>> roles_by_group;
-  for (const auto& [neighbour, result] :
-       designs.screen_neighbours(designs.screen({nodes}), {}, {DesignRole::setting, DesignRole::trade_off})) {
+  std::map<AdviceGroup, std::set<DesignRole>> listed_roles_by_group;
+  // The neighbours come in the order of their results, the best first.
+  for (const auto& [neighbour, result] : designs.screen_neighbours(written, {}, roles)) {
     const DesignRole role = designs.applied(result.design).role;
-    std::set<DesignRole>& better = roles_by_group[neighbour.group];
-    if (better.contains(role) || (role == DesignRole::trade_off && !better.empty())) continue;
-    if (std::optional<ProposedChange> change = proposal_of(designs, result.design)) {
-      better.insert(role);
-      changes.push_back(std::move(*change));
-    }
+    std::set<DesignRole>& listed_roles = listed_roles_by_group[neighbour.group];
+    const bool is_beaten_trade_off = role == DesignRole::trade_off && !listed_roles.empty();
+    if (listed_roles.contains(role) || is_beaten_trade_off) continue;
+    std::optional<ProposedChange> change = proposal_of(designs, result.design);
+    if (!change) continue;
+    listed_roles.insert(role);
+    changes.push_back(std::move(*change));
   }
   return changes;
 }
 
-// A limit that lies in only some groups, links or regions gets their names.
+// Notes for each limit of a change the names of the groups, links or regions in which it lies. A limit that an earlier
+// change has noted stays as it is.
 void name_slow_parts(const ProposedChange& change, const experiment::ExperimentConfig& config, SizeAdvice& advice) {
-  std::map<std::string, std::vector<std::string>> parts;
+  std::map<std::string, std::vector<std::string>> names_by_limit;
   for (const FieldChange& field : change.moderate) {
     const bool is_link = field.limit() == name_of(Limit::links);
-    std::vector<std::string>& names = parts[std::string{is_link ? name_of(limit_of_link(field)) : field.limit()}];
-    if (std::string name = name_of_part(field, config); !name.empty() && std::ranges::count(names, name) == 0)
-      names.push_back(std::move(name));
+    const std::string_view limit = is_link ? name_of(limit_of_link(field)) : field.limit();
+    std::vector<std::string>& names = names_by_limit[std::string{limit}];
+    std::string name = name_of_part(field, config);
+    const bool is_new = !name.empty() && std::ranges::count(names, name) == 0;
+    if (is_new) names.push_back(std::move(name));
   }
-  advice.slow_parts.merge(parts);
+  advice.slow_parts.merge(names_by_limit);
 }
 
 // Keeps the best change, and the next ones as far as the budget can confirm them. Returns how many it has removed.
 std::size_t keep_affordable(std::vector<ProposedChange>& changes, Evaluator& evaluator, std::uint64_t nodes) {
-  std::ranges::stable_sort(changes, std::greater{}, [](const ProposedChange& one) {
-    return std::pair{!grows_job(one.moderate), one.gain};
-  });
+  // Rank the changes by their gains, but put those that make the job larger last.
+  const auto merit = [](const ProposedChange& change) { return std::pair{!grows_job(change.moderate), change.gain}; };
+  std::ranges::stable_sort(changes, std::greater{}, merit);
+
   std::vector<ProposedChange> kept;
-  double left = evaluator.budget().of_extras();
+  double messages_left = evaluator.budget().of_extras();
   for (const ProposedChange& change : changes) {
     const double messages = evaluator.messages_to_confirm(nodes, change.moderate);
-    if (!kept.empty() && messages > left) continue;
-    left -= messages;
+    if (!kept.empty() && messages > messages_left) continue;
+    messages_left -= messages;
     kept.push_back(change);
   }
-  std::swap(changes, kept);
-  return kept.size() - changes.size();
+  const std::size_t removed = changes.size() - kept.size();
+  changes = std::move(kept);
+  return removed;
+}
+
+// Returns the gains of those settings that lengthen a time limit.
+std::vector<LimitGain> gains_of_longer_limits(const std::vector<ProposedChange>& settings,
+                                              const Comparison& comparison) {
+  std::vector<LimitGain> gains;
+  for (const ProposedChange& change : settings) {
+    const FieldChange& field = change.moderate.front();
+    const bool lengthens_limit = field.kind() == config::Relief::Kind::shortens && field.target > field.current;
+    if (!lengthens_limit) continue;
+    const std::optional<SpeedFactor> factor = comparison.factor(change.moderate);
+    if (factor) gains.push_back({std::string{field.limit()}, *factor, overrides_of(change.moderate)});
+  }
+  return gains;
+}
+
+// Tests the changes on new seeds, and returns the remedies that pass. The confirmed ones come first, then those that
+// keep the size of the job, and then those with the shorter effective time.
+std::vector<Remedy> tested_remedies(const std::vector<ProposedChange>& changes,
+                                    const experiment::ExperimentConfig& config, const Comparison& comparison) {
+  struct RankedRemedy {
+    std::optional<Remedy> remedy;
+    std::tuple<bool, bool, double> rank;
+  };
+  Evaluator& evaluator = comparison.evaluator();
+  const auto test = [&](const ProposedChange& change) -> RankedRemedy {
+    std::optional<Remedy> remedy = remedy_of_change(change, config, comparison, Evidence::longer_runs);
+    if (!remedy) return {};
+    const std::optional<Probe> first =
+        evaluator.first_run(comparison.nodes(), change_of_overrides(remedy->set), Length::written);
+    const double effective_time = first ? evaluator.scorer().effective_time({&*first, 1}) : INFINITY;
+    const bool is_unconfirmed = !remedy->check->is_confirmed;
+    return {std::move(remedy), {is_unconfirmed, grows_job(change.moderate), effective_time}};
+  };
+  std::vector<RankedRemedy> results = map_together(changes, test);
+  std::ranges::stable_sort(results, {}, &RankedRemedy::rank);
+
+  std::vector<Remedy> remedies;
+  for (RankedRemedy& result : results)
+    if (result.remedy) remedies.push_back(std::move(*result.remedy));
+  return remedies;
 }
 
 }  // namespace
@@ -132,12 +202,19 @@ LimitingFields limiting_fields(Evaluator& evaluator) {
   const experiment::ExperimentConfig config = base_of_size(evaluator.study(), evaluator.largest());
   const Change reliefs = reliefs_of(config);
   LimitingFields limiting;
-  const Comparison small = comparison->in_miniature();
-  if (const Change links = shared_links_among(reliefs); !links.empty() && small.gain(links) >= kLeastGain)
-    limiting.shared_links = ReliefSearch{config, small}.smallest(links, kLargestPurchase).complete;
-  for (const FieldChange& limit : of_limit(reliefs, "time limits"))
-    if (std::optional<FieldChange> longer = comparison->lengthened(limit))
-      limiting.time_limits.push_back(std::move(*longer));
+
+  // If faster shared links gain, find the few that bring this gain.
+  const Comparison miniature = comparison->in_miniature();
+  const Change links = shared_links_among(reliefs);
+  if (!links.empty() && miniature.gain(links) >= kLeastGain) {
+    ReliefSearch search{config, miniature};
+    limiting.shared_links = search.smallest(links, kLargestPurchase).complete;
+  }
+
+  for (const FieldChange& limit : of_limit(reliefs, "time limits")) {
+    std::optional<FieldChange> longer = comparison->lengthened(limit);
+    if (longer) limiting.time_limits.push_back(std::move(*longer));
+  }
   return limiting;
 }
 
@@ -147,44 +224,42 @@ SizeAdvice advise_size(Designs& designs, std::uint64_t nodes) {
   if (!with_written) return {};
   const Comparison& comparison = *with_written;
   const experiment::ExperimentConfig config = base_of_size(evaluator.study(), nodes);
-  std::vector<ProposedChange> changes, settings;
-  together({[&] { changes = levellings_and_purchases(config, comparison); },
-            [&] { settings = single_settings(designs, nodes); }});
+
+  // Search the fields with a relief and the settings side by side.
+  std::vector<ProposedChange> changes;
+  std::vector<ProposedChange> settings;
+  together({
+      [&] { changes = levellings_and_purchases(config, comparison); },
+      [&] { settings = single_settings(designs, nodes); },
+  });
   SizeAdvice advice;
   for (const ProposedChange& change : changes) name_slow_parts(change, config, advice);
-  for (const ProposedChange& change : settings)
-    if (const FieldChange& limit = change.moderate.front();
-        limit.kind() == config::Relief::Kind::shortens && limit.target > limit.current)
-      if (const std::optional<SpeedFactor> factor = comparison.factor(change.moderate))
-        advice.gains.push_back({std::string{limit.limit()}, *factor, overrides_of(change.moderate)});
+  advice.gains = gains_of_longer_limits(settings, comparison);
+
+  // Test both kinds of changes, in a large study only as many as the budget allows.
   changes.insert(changes.end(), settings.begin(), settings.end());
   if (is_large(evaluator.study())) advice.unlisted_changes = keep_affordable(changes, evaluator, nodes);
+  advice.remedies = tested_remedies(changes, config, comparison);
 
-  using Rank = std::tuple<bool, bool, double>;
-  auto ranked = map_together(changes, [&](const ProposedChange& change) {
-    std::optional<Remedy> remedy = remedy_of_change(change, config, comparison, Evidence::longer_runs);
-    if (!remedy) return std::pair{Rank{}, remedy};
-    const std::optional<Probe> first = evaluator.first_run(nodes, change_of_overrides(remedy->set), Length::own);
-    const double cost = first ? evaluator.scorer().effective_time({&*first, 1}) : INFINITY;
-    return std::pair{Rank{!remedy->check->is_confirmed, grows_job(change.moderate), cost}, remedy};
-  });
-  std::ranges::stable_sort(ranked, {}, [](const auto& one) { return one.first; });
-  for (auto& [rank, remedy] : ranked)
-    if (remedy) advice.remedies.push_back(std::move(*remedy));
-  advice.only_faster_miners_help = advice.remedies.empty() && advice.unlisted_changes == 0 &&
-                                   comparison.in_miniature().gain(faster_miners(config)) >= kLeastGain;
+  if (advice.remedies.empty() && advice.unlisted_changes == 0) {
+    const double gain_of_faster_miners = comparison.in_miniature().gain(faster_miners(config));
+    advice.only_faster_miners_help = gain_of_faster_miners >= kLeastGain;
+  }
   return advice;
 }
 
 std::optional<BeforeAndAfter> effect_of_noise(Evaluator& evaluator, std::uint64_t nodes) {
-  const std::optional<Probe> base = evaluator.first_run(nodes, {}, Length::own);
+  const std::optional<Probe> base = evaluator.first_run(nodes, {}, Length::written);
   if (!base || !base->shares_a_link || !base->round_s) return std::nullopt;
   const experiment::ExperimentConfig config = base_of_size(evaluator.study(), nodes);
   if (!experiment::may_stay_in_step(config)) return std::nullopt;
-  const std::optional<Probe> noisy =
-      evaluator.first_run(nodes, change_of_overrides(experiment::speed_noise(config)), Length::own);
-  if (!noisy || !noisy->round_s || std::abs(*noisy->round_s / *base->round_s - 1) <= experiment::kToleratedNoiseEffect)
-    return std::nullopt;
+
+  // Run the network with noise in the speeds, and report it if the time of a round changes notably.
+  const Change noise = change_of_overrides(experiment::speed_noise(config));
+  const std::optional<Probe> noisy = evaluator.first_run(nodes, noise, Length::written);
+  if (!noisy || !noisy->round_s) return std::nullopt;
+  const double relative_change = std::abs(*noisy->round_s / *base->round_s - 1);
+  if (relative_change <= experiment::kToleratedNoiseEffect) return std::nullopt;
   return BeforeAndAfter{*base->round_s, *noisy->round_s};
 }
 

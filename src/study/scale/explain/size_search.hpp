@@ -6,15 +6,17 @@
 
 namespace stakemine::study {
 
+/// Finds the shared links that limit the largest size, and the time limits within which none of its updates arrives.
 [[nodiscard]] LimitingFields limiting_fields(Evaluator& evaluator);
 
 struct SizeAdvice {
-  std::vector<Remedy> remedies{};                                ///< the confirmed ones first, and then by their scores
-  std::vector<LimitGain> gains{};                                ///< of the time limits, if they are too short
+  std::vector<Remedy> remedies{};  ///< the confirmed ones first, and then by effective time
+  std::vector<LimitGain> gains{};  ///< of the time limits, if they are too short
   std::map<std::string, std::vector<std::string>> slow_parts{};  ///< as in Decision
   std::uint64_t unlisted_changes = 0;                            ///< as in Decision
   bool only_faster_miners_help = false;
 };
+/// Finds the changes that gain alone at this size, and confirms them on new seeds.
 [[nodiscard]] SizeAdvice advise_size(Designs& designs, std::uint64_t nodes);
 
 /// Returns SizeLimits::round_s_with_noise.
