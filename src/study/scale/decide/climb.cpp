@@ -62,7 +62,7 @@ Screened Climb::best_of(Screened best, std::vector<Screened> others) {
   std::erase_if(others, [this](const Screened& other) {
     return !other.is_usable() || screening_.applied(other.design).role > role_;
   });
-  // Sort first, so that the dear test for a veto runs only until one design passes it.
+  // Sort first, so that the slow test for a veto runs only until one design passes it.
   std::ranges::stable_sort(others, {}, &Screened::penalised_time);
   for (const Screened& other : others) {
     if (other.penalised_time < best.penalised_time) {

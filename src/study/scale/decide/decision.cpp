@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/scale/decide/decision.hpp"
 
+#include "stakemine/core/assert.hpp"
 #include "stakemine/network/graph.hpp"
 #include "stakemine/network/regions.hpp"
 #include "stakemine/network/star.hpp"
@@ -33,9 +34,49 @@ bool has_fixed_hub(const experiment::ExperimentConfig& config, const Change& cha
          has_fixed_servers<network::Graph>(config);
 }
 
+// Returns the rated useful work in a second; 0 without runs.
 double throughput_of(std::span<const Probe> runs) {
   const double round_s = mean_of_runs(runs, &Probe::round_s);
   return round_s > 0 ? mean_of_runs(runs, &Probe::rated_work) / round_s : 0;
+}
+
+// Returns the mean time of the work on one machine, divided by the mean time of a round; 0 if it is unknown.
+double mean_speed_up_of(std::span<const Probe> runs) {
+  const auto serial_time_s = [](const Probe& run) { return *run.round_s * run.speed_up.value_or(0); };
+  const double round_s = mean_of_runs(runs, &Probe::round_s);
+  return round_s > 0 ? mean_of_runs(runs, serial_time_s) / round_s : 0;
+}
+
+// Returns the name of the largest group that gets no work, if it is the same in all runs; otherwise an empty name.
+std::string idle_group_in_all(std::span<const Probe> runs, const experiment::ExperimentConfig& config) {
+  const std::optional<double> group = runs.front().idle_group;
+  if (!group) return {};
+  const bool is_idle_in_all = std::ranges::count(runs, group, &Probe::idle_group) == std::ssize(runs);
+  if (!is_idle_in_all) return {};
+  return config.miners.at(static_cast<std::size_t>(*group)).name;
+}
+
+// Gives a line the figures that follow from the runs of its promise alone.
+void add_figures_of_promise(const Promise& promise, const experiment::ExperimentConfig& config, DecisionLine& line) {
+  const std::vector<Probe>& runs = promise.runs;
+  STAKEMINE_ASSERT(!runs.empty(), "a winner has runs");
+  const auto idle_share = [&](const Probe& run) { return idle_share_of(run, promise.nodes); };
+  const auto error_rate = [](const Probe& run) {
+    return named_value(run.key_figures, "verification/error_rate").value_or(0);
+  };
+  line.wrong_share = mean_of_runs(runs, wrong_share_of);
+  line.error_rate = mean_of_runs(runs, error_rate);
+  line.throughput = throughput_of(runs);
+  line.missed_ratings = mean_of_runs(runs, &Probe::missed_ratings);
+  line.idle_group = idle_group_in_all(runs, config);
+  for (const Probe& run : runs) line.run_s = std::max(line.run_s, run.time_s);
+  line.missed_fault = fault_event_after(config.faults, line.run_s);
+
+  // Leave out the idle share of an asynchronous run, whose rounds have only a few updates.
+  if (!config.protocol.is_asynchronous()) line.idle_share = mean_of_runs(runs, idle_share);
+  if (runs.front().cost) line.cost = mean_of_runs(runs, &Probe::cost);
+  if (runs.front().measure != experiment::Measure::time) line.quality = mean_of_runs(runs, &Probe::quality);
+  if (has_fixed_hub(config, promise.change)) line.hub_utilisation = mean_of_runs(runs, &Probe::hub_utilisation);
 }
 
 class DecisionSearch {
@@ -45,49 +86,61 @@ class DecisionSearch {
 
   DecisionWithAdvice run() {
     const Winners winners = choose_winners(designs_);
-    const Winner &own = winners.decision, &hardware = winners.hardware, &trade_off = winners.trade_off;
+    const Winner& decided = winners.decision;
     evaluator_.progress().begin(SearchStage::advice);
+
+    // Describe the three winners, and confirm their settings as advice, side by side.
     DecisionWithAdvice found;
     Decision& decision = found.decision;
-    together({[&] { decision.own = line_of(own); }, [&] { decision.hardware = line_of(hardware); },
-              [&] { decision.trade_off = line_of(trade_off); }, [&] { found.remedies = remedies_of(own, hardware); }});
+    together({
+        [&] { decision.main_line = line_of(decided); },
+        [&] { decision.hardware = line_of(winners.hardware); },
+        [&] { decision.trade_off = line_of(winners.trade_off); },
+        [&] { found.remedies = remedies_of(decided, winners.hardware); },
+    });
+
+    // Add the facts of the study.
     decision.has_quorum = scorer_.has_quorum();
     decision.has_regions = !study_.base().network.make()->places().empty();
-    decision.most_rounds = evaluator_.rounds(Length::whole);
+    decision.max_rounds = evaluator_.rounds(Length::whole);
     if (study_.options().target_accuracy) decision.stop_when = base_of_size(study_, evaluator_.largest()).stop_when;
-    if (!decision.own) {
+    if (!decision.main_line) {
       decision.misses_all_ratings = misses_all_ratings();
       return found;
     }
-    decision.counts_flop = own.promise.runs.front().useful_flop > 0.0;
+
+    // Compare the decision with the listed sizes.
+    decision.counts_flop = decided.promise.runs.front().useful_flop > 0.0;
     if (!scorer_.has_target()) decision.as_written = curve_as_written();
-    decision.undecided = stopped_early(own);
-    decision.learns_more = size_that_learns_more(own);
-    found.peak = peak_of(own);
+    decision.undecided = stopped_early(decided);
+    decision.learns_more = size_that_learns_more(decided);
+    found.peak = peak_of(decided);
     return found;
   }
 
  private:
-  // Runs the winner's settings at any size.
+  // Runs the winner's settings at any size. If the winner itself has a miniature, the runs of its promise are reused.
   [[nodiscard]] std::vector<Probe> on_curve(const Winner& winner, std::uint64_t nodes) {
-    if (nodes == winner.design.nodes && evaluator_.has_miniature(nodes)) return winner.promise.runs;
-    const std::optional<Change> change =
-        nodes == winner.design.nodes ? winner.promise.change : designs_.change_of(resized(winner.design, nodes));
-    return change ? evaluator_.on_curve(nodes, *change) : std::vector<Probe>{};
+    if (nodes == winner.design.nodes) {
+      if (evaluator_.has_miniature(nodes)) return winner.promise.runs;
+      return evaluator_.on_curve(nodes, winner.promise.change);
+    }
+    const std::optional<Change> change = designs_.change_of(resized(winner.design, nodes));
+    if (!change) return {};
+    return evaluator_.on_curve(nodes, *change);
   }
 
+  // Returns the means of some runs; nothing without runs, or if one of them misses the target.
   [[nodiscard]] std::optional<CurvePoint> point_of(std::uint64_t nodes, const std::vector<Probe>& runs) const {
     const auto misses_target = [&](const Probe& run) { return scorer_.has_target() && !run.time_to_target_s; };
     if (runs.empty() || std::ranges::any_of(runs, misses_target)) return std::nullopt;
     const double round_s = mean_of_runs(runs, &Probe::round_s);
-    const double serial_s =
-        mean_of_runs(runs, [](const Probe& run) { return *run.round_s * run.speed_up.value_or(0); });
     return CurvePoint{.nodes = nodes,
                       .time_s = scorer_.time_s(runs),
                       .round_s = round_s,
                       .lost_share = mean_of_runs(runs, &Probe::lost_share),
                       .lost_work = mean_of_runs(runs, &Probe::lost_work),
-                      .speed_up = round_s > 0 ? serial_s / round_s : 0,
+                      .speed_up = mean_speed_up_of(runs),
                       .throughput = throughput_of(runs)};
   }
 
@@ -101,18 +154,22 @@ class DecisionSearch {
 
   std::vector<CurvePoint> curve_as_written() {
     std::vector<CurvePoint> curve;
-    for (const std::uint64_t nodes : study_.sizes())
-      if (const std::optional<CurvePoint> point = point_of(nodes, evaluator_.on_curve(nodes, {})))
-        curve.push_back(*point);
+    for (const std::uint64_t nodes : study_.sizes()) {
+      const std::optional<CurvePoint> point = point_of(nodes, evaluator_.on_curve(nodes, {}));
+      if (point) curve.push_back(*point);
+    }
     return curve;
   }
 
+  // Whether the listed sizes as written do some work, but none of its ratings arrives in time.
   bool misses_all_ratings() {
-    std::vector<Probe> working;
-    for (const std::uint64_t nodes : study_.sizes())
-      for (const Probe& run : designs_.screen({nodes}).runs)
-        if (run.work > 0) working.push_back(run);
-    return !working.empty() && mean_of_runs(working, &Probe::rated_share) == 0;
+    std::vector<Probe> runs_with_work;
+    for (const std::uint64_t nodes : study_.sizes()) {
+      const Screened written = designs_.screen({nodes});
+      for (const Probe& run : written.runs)
+        if (run.work > 0) runs_with_work.push_back(run);
+    }
+    return !runs_with_work.empty() && mean_of_runs(runs_with_work, &Probe::rated_share) == 0;
   }
 
   [[nodiscard]] DecidedDesign design_of(const Promise& promise) const {
@@ -121,130 +178,155 @@ class DecisionSearch {
     design.interval = promise.time_s.interval;
     design.is_confirmed = promise.ruling == Ruling::confirmed;
     design.cautions = cautions_of(promise.change, study_.base());
-    if (const std::optional<std::string>& written = study_.base().stop_when;
-        written && study_.options().target_accuracy)
+    const std::optional<std::string>& written = study_.base().stop_when;
+    if (written && study_.options().target_accuracy)
       design.cautions.push_back(fmt::format("The target replaces your `stop_when`, which was `{}`.", *written));
     return design;
   }
 
-  // Another size or other settings may depend on TCP much more than the networks of the curve, whose runs warn of it.
-  // The other seeds run only if the first one shows half of a notable change.
+  // Repeats a promise with TCP, and returns its means if they differ notably. Another size or other settings may depend
+  // on TCP much more than the networks of the curve, whose runs warn of it.
   std::optional<CurvePoint> with_tcp(const Promise& promise) {
     constexpr double kNotableChange = 0.1;  // as in the warning of a single run
     const bool is_on_curve = promise.change.empty() && std::ranges::count(study_.sizes(), promise.nodes) > 0;
-    if (is_on_curve || study_.base().network.make()->tcp() != nullptr) return std::nullopt;
-    const Change change = promise.change + change_of_overrides({{{"network", "tcp"}, config::Value::make_object()}});
-    const auto if_changed = [&](std::uint64_t seeds, double least_change) -> std::optional<CurvePoint> {
+    if (is_on_curve) return std::nullopt;
+    const bool has_tcp = study_.base().network.make()->tcp() != nullptr;
+    if (has_tcp) return std::nullopt;
+
+    const config::Override default_tcp{{"network", "tcp"}, config::Value::make_object()};
+    const Change change = promise.change + change_of_overrides({default_tcp});
+    const auto point_if_different = [&](std::uint64_t seeds, double min_change) -> std::optional<CurvePoint> {
       const auto before = point_of(promise.nodes, evaluator_.beside(promise, promise.change, seeds));
       const auto after = point_of(promise.nodes, evaluator_.beside(promise, change, seeds));
       if (!before || !after) return std::nullopt;
-      const bool has_other_time = std::abs(after->time_s - before->time_s) > least_change * before->time_s;
-      return has_other_time || after->lost_work > before->lost_work + kLeastDifference ? after : std::nullopt;
+      const bool has_other_time = std::abs(after->time_s - before->time_s) > min_change * before->time_s;
+      const bool loses_more_work = after->lost_work > before->lost_work + kLeastDifference;
+      return has_other_time || loses_more_work ? after : std::nullopt;
     };
-    if (!if_changed(1, kNotableChange / 2)) return std::nullopt;
-    return if_changed(promise.extent.seeds.count, kNotableChange);
+    // Run the other seeds only if the first one shows half of a notable change.
+    const bool first_seed_differs = point_if_different(1, kNotableChange / 2).has_value();
+    if (!first_seed_differs) return std::nullopt;
+    return point_if_different(promise.extent.seeds.count, kNotableChange);
   }
 
+  // Gives a line the figures that compare it with the config as written, and its curve.
+  void compare_with_written(const Winner& winner, DecisionLine& line) {
+    const Promise& promise = winner.promise;
+    if (promise.change.empty()) {
+      line.side_effects = side_effects_of(designs_, promise, {});
+      return;
+    }
+    const std::vector<Probe> written = evaluator_.beside(promise, {}, promise.extent.seeds.count);
+    line.as_written = point_of(promise.nodes, written);
+    line.pay_moved.before = mean_of_runs(written, &Probe::pay_moved);
+    line.pay_moved.after = mean_of_runs(promise.runs, &Probe::pay_moved);
+    line.side_effects = side_effects_of(designs_, promise, written);
+    line.curve = curve_of(winner);
+  }
+
+  // Describes a winner as a line of the answer.
   std::optional<DecisionLine> line_of(const Winner& winner) {
     if (!winner.exists()) return std::nullopt;
     const Promise& promise = winner.promise;
-    const std::vector<Probe>& runs = promise.runs;
     DecisionLine line{.design = design_of(promise),
-                      .wrong_share = mean_of_runs(runs, wrong_share_of),
                       .reached = promise.reached,
                       .ruling = promise.ruling,
                       .long_run_s = promise.long_run_s,
                       .long_run_loss = promise.long_run_loss,
-                      .longer = promise.longer};
-    if (!study_.base().protocol.is_asynchronous())  // Such a round has only a few updates.
-      line.idle_share = mean_of_runs(runs, [&](const Probe& run) { return idle_share_of(run, promise.nodes); });
-    if (const std::optional<double> group = runs.front().idle_group;
-        group && std::ranges::count(runs, group, &Probe::idle_group) == std::ssize(runs))
-      line.idle_group = study_.base().miners.at(static_cast<std::size_t>(*group)).name;
-    line.error_rate = mean_of_runs(
-        runs, [](const Probe& run) { return named_value(run.key_figures, "verification/error_rate").value_or(0); });
-    for (const Probe& run : runs) line.run_s = std::max(line.run_s, run.time_s);
-    line.missed_fault = fault_event_after(study_.base().faults, line.run_s);
-    if (runs.front().cost) line.cost = mean_of_runs(runs, &Probe::cost);
-    if (runs.front().measure != experiment::Measure::time) line.quality = mean_of_runs(runs, &Probe::quality);
-    line.lacks_seeds = promise.lacks_seeds;
-    line.throughput = throughput_of(runs);
-    line.missed_ratings = mean_of_runs(runs, &Probe::missed_ratings);
-    if (has_fixed_hub(study_.base(), promise.change))
-      line.hub_utilisation = mean_of_runs(runs, &Probe::hub_utilisation);
-    const auto compare_with_written = [&] {
-      if (promise.change.empty()) {
-        line.side_effects = side_effects_of(designs_, promise, {});
-        return;
-      }
-      const std::vector<Probe> written = evaluator_.beside(promise, {}, promise.extent.seeds.count);
-      line.as_written = point_of(promise.nodes, written);
-      line.pay_moved = {mean_of_runs(written, &Probe::pay_moved), mean_of_runs(runs, &Probe::pay_moved)};
-      line.side_effects = side_effects_of(designs_, promise, written);
-      line.curve = curve_of(winner);
-    };
-    together(
-        {compare_with_written, [&] { line.with_tcp = with_tcp(promise); },
-         [&] { line.remedy = remedy_of_design(designs_, winner.design, Evidence::longer_runs, &promise.change); }});
+                      .longer = promise.longer,
+                      .lacks_seeds = promise.lacks_seeds};
+    add_figures_of_promise(promise, study_.base(), line);
+
+    // Add the figures that need further runs.
+    together({
+        [&] { compare_with_written(winner, line); },
+        [&] { line.with_tcp = with_tcp(promise); },
+        [&] { line.remedy = remedy_of_design(designs_, winner.design, Evidence::longer_runs, &promise.change); },
+    });
     return line;
   }
 
-  std::map<std::uint64_t, std::vector<Remedy>> remedies_of(const Winner& own, const Winner& hardware) {
+  // Lists the designs that may become entries of advice.json.
+  std::vector<ScaleDesign> designs_to_advise(const Winner& decided, const Winner& hardware) {
+    // Take the decision's settings at each size, or those with more hardware if the decision changes nothing.
+    const ScaleDesign& best_settings = decided.promise.change.empty() ? hardware.design : decided.design;
     std::vector<ScaleDesign> all;
-    for (const std::uint64_t nodes : study_.sizes())
-      all.push_back(resized(own.promise.change.empty() ? hardware.design : own.design, nodes));
+    for (const std::uint64_t nodes : study_.sizes()) all.push_back(resized(best_settings, nodes));
     all.push_back(resized(hardware.design, evaluator_.largest()));
+
+    // In a large study, keep only the winners themselves. Otherwise add the best trade-off with more hardware.
     if (is_large(study_)) {
-      std::erase_if(all, [&](const ScaleDesign& one) { return one != own.design && one != hardware.design; });
-    } else if (const std::optional<ScaleDesign> with_all = best_trade_off(designs_, hardware)) {
-      all.push_back(*with_all);
+      std::erase_if(all,
+                    [&](const ScaleDesign& design) { return design != decided.design && design != hardware.design; });
+      return all;
     }
-    const std::vector<std::optional<Remedy>> remedies = map_together(all, [&](const ScaleDesign& one) {
-      for (const Winner* const winner : {&own, &hardware})
-        if (one == winner->design)
-          return remedy_of_design(designs_, one, Evidence::longer_runs, &winner->promise.change);
-      return remedy_of_design(designs_, one,
-                              one.nodes == evaluator_.largest() ? Evidence::longer_runs : Evidence::new_seeds);
-    });
+    const std::optional<ScaleDesign> trade_off = best_trade_off(designs_, hardware);
+    if (trade_off) all.push_back(*trade_off);
+    return all;
+  }
+
+  // Returns DecisionWithAdvice::remedies.
+  std::map<std::uint64_t, std::vector<Remedy>> remedies_of(const Winner& decided, const Winner& hardware) {
+    // A winner keeps the change of its promise. Only the winners and the largest size get longer runs.
+    const auto confirm = [&](const ScaleDesign& design) {
+      for (const Winner* const winner : {&decided, &hardware}) {
+        if (design == winner->design)
+          return remedy_of_design(designs_, design, Evidence::longer_runs, &winner->promise.change);
+      }
+      const bool is_largest = design.nodes == evaluator_.largest();
+      return remedy_of_design(designs_, design, is_largest ? Evidence::longer_runs : Evidence::new_seeds);
+    };
+    const std::vector<ScaleDesign> all = designs_to_advise(decided, hardware);
+    const std::vector<std::optional<Remedy>> remedies = map_together(all, confirm);
+
     std::map<std::uint64_t, std::vector<Remedy>> by_size;
-    for (std::size_t place = 0; place < all.size(); ++place)
-      if (remedies[place]) by_size[all[place].nodes].push_back(*remedies[place]);
+    for (std::size_t index = 0; index < all.size(); ++index)
+      if (remedies[index]) by_size[all[index].nodes].push_back(*remedies[index]);
     return by_size;
   }
 
-  // As in a real race, a size has lost only when its clock has passed the winner's.
+  // Lists the other sizes with a run that has ended without the target, but before the winner's time. Such a size has
+  // not lost, because more rounds might still reach the target sooner.
   std::vector<std::uint64_t> stopped_early(const Winner& winner) {
-    std::vector<std::uint64_t> sizes;
-    const auto is_open = [&](const Probe& run) {
+    if (!scorer_.has_target()) return {};
+    const auto has_stopped_early = [&](const Probe& run) {
       return !run.time_to_target_s && run.time_s < winner.promise.time_s.value;
     };
-    for (const std::uint64_t nodes : study_.sizes())
-      if (scorer_.has_target() && nodes != winner.design.nodes &&
-          std::ranges::any_of(designs_.screen(resized(winner.design, nodes)).runs, is_open))
-        sizes.push_back(nodes);
+    std::vector<std::uint64_t> sizes;
+    for (const std::uint64_t nodes : study_.sizes()) {
+      if (nodes == winner.design.nodes) continue;
+      const Screened screened = designs_.screen(resized(winner.design, nodes));
+      if (std::ranges::any_of(screened.runs, has_stopped_early)) sizes.push_back(nodes);
+    }
     return sizes;
   }
 
+  // Returns the listed size with the best model as written, if that is better than the winner's.
   std::optional<std::uint64_t> size_that_learns_more(const Winner& winner) {
-    std::optional<std::uint64_t> found;
-    if (scorer_.has_target() || winner.promise.runs.front().measure == experiment::Measure::time) return found;
-    std::vector<Probe> best = on_curve(winner, winner.design.nodes);
-    for (const std::uint64_t nodes : study_.sizes())
-      if (std::vector<Probe> runs = evaluator_.on_curve(nodes, {});
-          !runs.empty() && !best.empty() && learns_less(paired_runs(runs, best))) {
-        found = nodes;
-        best = std::move(runs);
-      }
-    return found;
+    const bool trains_model = winner.promise.runs.front().measure != experiment::Measure::time;
+    if (scorer_.has_target() || !trains_model) return std::nullopt;
+    std::optional<std::uint64_t> best_nodes;
+    std::vector<Probe> best_runs = on_curve(winner, winner.design.nodes);
+    for (const std::uint64_t nodes : study_.sizes()) {
+      std::vector<Probe> runs = evaluator_.on_curve(nodes, {});
+      if (runs.empty() || best_runs.empty()) continue;
+      const bool best_learns_less = learns_less(paired_runs(runs, best_runs));
+      if (!best_learns_less) continue;
+      best_nodes = nodes;
+      best_runs = std::move(runs);
+    }
+    return best_nodes;
   }
 
+  // Compares a winner between the listed sizes with the best of these. Returns nothing with a target.
   std::optional<PeakSize> peak_of(const Winner& winner) {
     const ScaleDesign& design = winner.design;
-    if (scorer_.has_target() || std::ranges::count(study_.sizes(), design.nodes) > 0) return std::nullopt;
-    const auto throughput = [&](std::uint64_t nodes) { return throughput_of(on_curve(winner, nodes)); };
-    const double listed = std::ranges::max(map_together(study_.sizes(), throughput));
-    return PeakSize{design.nodes, winner.promise.time_s.value, winner.promise.time_s.interval,
-                    listed > 0 ? throughput(design.nodes) / listed : INFINITY};
+    const bool is_listed = std::ranges::count(study_.sizes(), design.nodes) > 0;
+    if (scorer_.has_target() || is_listed) return std::nullopt;
+    const auto throughput_at = [&](std::uint64_t nodes) { return throughput_of(on_curve(winner, nodes)); };
+    const double best_listed = std::ranges::max(map_together(study_.sizes(), throughput_at));
+    const double gain = best_listed > 0 ? throughput_at(design.nodes) / best_listed : INFINITY;
+    return PeakSize{design.nodes, winner.promise.time_s.value, winner.promise.time_s.interval, gain};
   }
 
   Designs& designs_;

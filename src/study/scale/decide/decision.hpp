@@ -16,6 +16,7 @@ struct DecisionWithAdvice {
   std::optional<PeakSize> peak{};
 };
 
+/// Chooses the winners, and measures all that the report says about them.
 [[nodiscard]] DecisionWithAdvice decide(Designs& designs);
 
 }  // namespace stakemine::study

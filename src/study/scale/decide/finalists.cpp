@@ -112,7 +112,7 @@ ClimbResult climb_with_hardware(Screening& screening, const ClimbResult& plain) 
   for (const std::uint64_t nodes : std::set{plain.end.design.nodes, screening.largest()}) {
     if (screening.menu(nodes) == nullptr) continue;
     const ScaleDesign design = resized(plain.end.design, nodes);
-    const double max_gain = screening.scorer().most_gain(screening.screen(design).runs);
+    const double max_gain = screening.scorer().max_gain(screening.screen(design).runs);
     if (max_gain >= kGainOfFurtherLine)
       std::ranges::copy(with_all_hardware(screening, design), std::back_inserter(firsts));
   }

@@ -20,28 +20,36 @@ bool is_of_time(const Harm& harm) {
   return harm.figure == "round_s";
 }
 
+// Lists the figures other than the time in which `runs` are clearly worse than those of the same size and seeds.
 std::vector<Harm> harms_beside_time(std::span<const Probe> runs, std::span<const Probe> rival) {
   std::vector<Harm> harms = harms_of(figures_of_probes(runs), figures_of_probes(rival), RivalKind::unchanged);
   std::erase_if(harms, is_of_time);
   return harms;
 }
 
-// Both kinds of runs have been made before: those of the curve, or with a target those of the climb.
+// Returns the runs of a listed size as written. They have been made before: those of the curve, or with a target those
+// of the climb.
 std::vector<Probe> runs_as_written(Designs& designs, std::uint64_t nodes) {
   Evaluator& evaluator = designs.evaluator();
-  return evaluator.scorer().has_target() ? designs.screen({nodes}).runs : evaluator.on_curve(nodes, {});
+  if (evaluator.scorer().has_target()) return designs.screen({nodes}).runs;
+  return evaluator.on_curve(nodes, {});
 }
 
-// A size that does no useful work is no alternative.
+// Lists the figures other than the time in which a promise is clearly worse than another listed size as written.
 std::vector<HarmAgainstSize> harms_against_other_sizes(Designs& designs, const Promise& promise) {
+  // Collect the other sizes. One that does no useful work is no alternative.
   std::vector<std::uint64_t> sizes;
   std::vector<std::vector<Probe>> runs_of_sizes;
-  for (const std::uint64_t nodes : designs.evaluator().study().sizes()) {
+  for (const std::uint64_t nodes : designs.study().sizes()) {
     std::vector<Probe> runs = runs_as_written(designs, nodes);
-    if (nodes == promise.nodes || std::isinf(designs.evaluator().scorer().effective_time(runs))) continue;
+    if (nodes == promise.nodes) continue;
+    const bool does_useful_work = !std::isinf(designs.evaluator().scorer().effective_time(runs));
+    if (!does_useful_work) continue;
     sizes.push_back(nodes);
     runs_of_sizes.push_back(std::move(runs));
   }
+
+  // Compare the promise with them. The figures refer to the runs in `runs_of_sizes`.
   std::vector<FiguresOfRuns> rivals;
   for (const std::vector<Probe>& runs : runs_of_sizes) rivals.push_back(figures_of_probes(runs));
   std::vector<HarmAgainstSize> harms;
@@ -57,18 +65,20 @@ double share_with_warning(const Evaluator& evaluator, std::span<const Probe> run
   });
 }
 
+// Returns one note of each kind of warning that is much more frequent in `runs` than in those as written.
 std::vector<experiment::RunNote> new_warnings_of(const Evaluator& evaluator, std::span<const Probe> runs,
                                                  std::span<const Probe> written) {
   constexpr double kMinRise = 0.5;  // in the share of the runs
   std::vector<experiment::RunNote> warnings;
-  for (const Probe& run : runs)
+  for (const Probe& run : runs) {
     for (const experiment::RunNote& note : evaluator.notes_of(run)) {
       const bool is_listed = std::ranges::count(warnings, note.kind, &experiment::RunNote::kind) > 0;
       if (is_listed || !experiment::warning_kind(note.kind).is_warning()) continue;
-      const double rise =
-          share_with_warning(evaluator, runs, note.kind) - share_with_warning(evaluator, written, note.kind);
-      if (rise >= kMinRise) warnings.push_back(note);
+      const double share_after = share_with_warning(evaluator, runs, note.kind);
+      const double share_before = share_with_warning(evaluator, written, note.kind);
+      if (share_after - share_before >= kMinRise) warnings.push_back(note);
     }
+  }
   return warnings;
 }
 
@@ -77,8 +87,12 @@ std::vector<experiment::RunNote> new_warnings_of(const Evaluator& evaluator, std
 SideEffects side_effects_of(Designs& designs, const Promise& promise, std::span<const Probe> written) {
   SideEffects effects;
   effects.harms = harms_beside_time(promise.runs, written);
+
+  // Find the benefits as the harms of the config as written, and put its means first again.
   effects.benefits = harms_beside_time(written, promise.runs);
   for (Harm& benefit : effects.benefits) std::swap(benefit.mean.before, benefit.mean.after);
+
+  // Against the other sizes, list only the figures that are not yet among the harms.
   effects.harms_of_size = harms_against_other_sizes(designs, promise);
   std::erase_if(effects.harms_of_size, [&](const HarmAgainstSize& found) {
     return std::ranges::count(effects.harms, found.harm.figure, &Harm::figure) > 0;
