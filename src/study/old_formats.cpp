@@ -117,19 +117,19 @@ StoredRules stored_rules(const PlanConfig& plan, const TrialRecord* stored) {
   rules.has_own_rule = values[Index::kHasOwnRule] == 1.0;
   rules.tests_margin = values[Index::kTestsMargin] != 0.0 && is_time_limit_field(plan.pointer);
   const double seeds = values[Index::kMaxSeeds].value_or(0);
-  if (seeds > 0) rules.most_seeds = static_cast<std::uint64_t>(std::min(seeds, double{kMostPlanSeeds}));
+  if (seeds > 0) rules.max_seeds = static_cast<std::uint64_t>(std::min(seeds, double{kMostPlanSeeds}));
   return rules;
 }
 
 std::vector<std::optional<double>> values_to_store(const JudgeRules& rules) {
-  return {rules.is_stochastic, rules.has_rare_faults, rules.most_seeds, rules.has_own_rule, rules.tests_margin};
+  return {rules.is_stochastic, rules.has_rare_faults, rules.max_seeds, rules.has_own_rule, rules.tests_margin};
 }
 
 // Before 0.10.0, the means of the first new seeds decided, so these rules allow no further seeds.
 std::optional<JudgeRules> old_rules_of_designs(std::uint64_t format) {
   constexpr std::uint64_t kFirstFormatWithJudge = 10;
   if (format >= kFirstFormatWithJudge) return std::nullopt;
-  return JudgeRules{.most_seeds = 0, .is_at_boundary = false};
+  return JudgeRules{.max_seeds = 0, .is_at_boundary = false};
 }
 
 // 0.1.0 ran only the grid.

@@ -16,7 +16,7 @@ using Ranges = std::vector<std::pair<std::uint64_t, std::uint64_t>>;
 
 // A candidate whose margin and faults are functions of the seed.
 struct Scripted final : CandidateSource {
-  JudgeRules given{.has_rare_faults = true, .most_seeds = 320};
+  JudgeRules given{.has_rare_faults = true, .max_seeds = 320};
   std::function<double(std::uint64_t)> margin = [](std::uint64_t seed) { return seed % 2 == 0 ? 1.0 : 1.1; };
   std::function<unsigned(std::uint64_t)> unobserved = [](std::uint64_t) { return 1U; };
   int safer_ones = 0;
@@ -54,11 +54,11 @@ TEST(Judge, CountsEverySeed) {
 }
 
 TEST(Judge, NeedsTheSeedsOfItsTable) {
-  const JudgeRules all{.has_rare_faults = true, .tests_margin = true, .most_seeds = 320};
+  const JudgeRules all{.has_rare_faults = true, .tests_margin = true, .max_seeds = 320};
   EXPECT_EQ(fewest_new_seeds(all, {.has_unobserved_fault = true}), 320U);
-  EXPECT_EQ(fewest_new_seeds({.most_seeds = 20}, {.has_unobserved_fault = true}), 160U);
+  EXPECT_EQ(fewest_new_seeds({.max_seeds = 20}, {.has_unobserved_fault = true}), 160U);
   EXPECT_EQ(fewest_new_seeds(all, {.has_varied = true}), 40U);
-  EXPECT_EQ(fewest_new_seeds({.has_rare_faults = true, .most_seeds = 25}, {}), 25U);
+  EXPECT_EQ(fewest_new_seeds({.has_rare_faults = true, .max_seeds = 25}, {}), 25U);
   EXPECT_EQ(fewest_new_seeds({.tests_margin = true}, {.has_varied = true}), 20U);
   EXPECT_EQ(fewest_new_seeds({}, {.has_varied = true}), 10U);
   EXPECT_EQ(fewest_new_seeds({}, {}), 3U);
@@ -80,7 +80,7 @@ TEST(Judge, WaitsForEachFaultHoweverNoisyTheSeedsAre) {
   Scripted noisy;
   noisy.unobserved = [](std::uint64_t seed) { return seed == 7 ? 1U : 3U; };
   noisy.expect(Ruling::confirmed, 320);
-  noisy.given.most_seeds = 80;
+  noisy.given.max_seeds = 80;
   noisy.expect(Ruling::rare_fault, 80);
   noisy.unobserved = [](std::uint64_t seed) { return seed == 7 ? 1U : 2U; };
   noisy.expect(Ruling::confirmed, 40);
@@ -116,12 +116,12 @@ TEST(Judge, AddsSeedsInDoubtAndGivesASaferCandidateNewOnes) {
 }
 
 TEST(Judge, DoubtsAnOwnRuleWhoseSeedsAllAgree) {
-  Scripted own;
-  own.given = {.has_own_rule = true};
-  own.unobserved = [](std::uint64_t) { return 0U; };
-  own.expect(Ruling::confirmed, 10);
-  own.margin = [](std::uint64_t) { return 1.0; };
-  own.expect(Ruling::same_draws, 5);
+  Scripted user_rule;
+  user_rule.given = {.has_own_rule = true};
+  user_rule.unobserved = [](std::uint64_t) { return 0U; };
+  user_rule.expect(Ruling::confirmed, 10);
+  user_rule.margin = [](std::uint64_t) { return 1.0; };
+  user_rule.expect(Ruling::same_draws, 5);
 }
 
 }  // namespace

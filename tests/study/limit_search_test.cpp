@@ -72,7 +72,7 @@ void expect_ranking(const LimitSearch& search) {
   if (!search.decided) return;
   const std::vector<Remedy>& remedies = search.sizes.front().remedies;
   const auto decided = std::ranges::find(remedies, text_of_changes(search.decided->set),
-                                         [](const Remedy& one) { return text_of_changes(one.set); });
+                                         [](const Remedy& remedy) { return text_of_changes(remedy.set); });
   if (decided == remedies.end()) return;
   EXPECT_EQ(decided, remedies.begin());
   EXPECT_FALSE(decided->adds_hardware);

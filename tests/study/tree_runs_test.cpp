@@ -224,14 +224,16 @@ TEST(Tree, LosesAndRetransmitsMessagesOnEachHop) {
 }
 
 TEST(Tree, LosesOnlyTheMessagesOfAWindowsGroups) {
-  const Changes one = losing("0", "99") + Changes{R"(/miners=[{"name": "cut"}, {"count": 999}])",
-                                                  R"(/faults/loss/windows/0/groups=["cut"])"};
-  const Summary waiting = run_timed(one + Changes{"/exchange/wait=15 s"}).summary;
+  const Changes one_miner_cut = losing("0", "99") + Changes{R"(/miners=[{"name": "cut"}, {"count": 999}])",
+                                                            R"(/faults/loss/windows/0/groups=["cut"])"};
+  const Summary waiting = run_timed(one_miner_cut + Changes{"/exchange/wait=15 s"}).summary;
   EXPECT_EQ(waiting.lost_messages, 1U);
   EXPECT_EQ(waiting.faults.value().lost_shards, 1U);
   EXPECT_THAT(waiting.virtual_time_s, near(hop_s(25, 0.005) + 15 + hop_s(1, 0.005)));
-  EXPECT_EQ(run_timed(one).summary.faults.value().lost_shards, 40U) << "its aggregator waits until the deadline";
-  EXPECT_THAT(config_warnings(small_network::config_with(timed() + one)), ElementsAre(HasSubstr("/exchange/wait")));
+  EXPECT_EQ(run_timed(one_miner_cut).summary.faults.value().lost_shards, 40U)
+      << "its aggregator waits until the deadline";
+  EXPECT_THAT(config_warnings(small_network::config_with(timed() + one_miner_cut)),
+              ElementsAre(HasSubstr("/exchange/wait")));
 }
 
 // The warnings of a run, and the cause if no update has arrived.

@@ -111,7 +111,7 @@ class DesignFindings {
     const auto candidate = [metric = goal_->objective.metric](const study::Design& compared) {
       return SweepOption{.estimate = compared.estimate(metric)};
     };
-    return place_beside(candidate(chosen()), candidate(design));
+    return rank_beside(candidate(chosen()), candidate(design));
   }
 
   [[nodiscard]] ResultTable table_of(const Designs& designs) const {

@@ -21,7 +21,9 @@ inline constexpr std::string_view kStragglerLimit = "stragglers";
 struct CurvePoint {
   std::uint64_t nodes = 0;
   double time_s = 0;  ///< of a round, or to the target
-  double round_s = 0, lost_share = 0, lost_work = 0;
+  double round_s = 0;
+  double lost_share = 0;  ///< of the shards
+  double lost_work = 0;   ///< the lost share of the work
   double speed_up = 0;    ///< 0 if it is unknown
   double throughput = 0;  ///< the useful work in a second, as in Probe::rated_work()
 };
@@ -43,22 +45,26 @@ struct SideEffects {
 /// Describes one line of the answer. Its means are those of the promise.
 struct DecisionLine {
   DecidedDesign design;
-  double wrong_share = 0, idle_share = 0;
+  double wrong_share = 0;
+  double idle_share = 0;
   double error_rate = 0;  ///< as in the table of the curve; `wrong_share` counts only the wrong part of a shard
   double run_s = 0;       ///< the duration of its longest run
   std::optional<FaultEvent> missed_fault{};  ///< it comes after the end of that run
   BeforeAndAfter pay_moved{};
-  std::optional<double> cost{}, quality{};
-  std::uint64_t reached = 0;
-  Ruling ruling = Ruling::untested;                     ///< of the judge, on the promise
-  std::optional<double> long_run_s{}, long_run_loss{};  ///< only if longer runs differ
-  std::optional<CurvePoint> as_written{};               ///< the same size and seeds without the settings
-  std::optional<CurvePoint> with_tcp{};                 ///< the same runs with added TCP, only if they differ
-  std::vector<CurvePoint> curve{};                      ///< its settings at each size, ascending; empty without any
-  std::optional<Remedy> remedy{};                       ///< absent unless its settings achieve an AdviceAim
+  std::optional<double> cost{};             ///< of a whole run; only with prices
+  std::optional<double> quality{};          ///< only if the task trains a model
+  std::uint64_t reached = 0;                ///< the runs that reach the target
+  Ruling ruling = Ruling::untested;         ///< of the judge, on the promise
+  std::optional<double> long_run_s{};       ///< only if longer runs differ
+  std::optional<double> long_run_loss{};    ///< likewise
+  std::optional<CurvePoint> as_written{};   ///< the same size and seeds without the settings
+  std::optional<CurvePoint> with_tcp{};     ///< the same runs with added TCP, only if they differ
+  std::vector<CurvePoint> curve{};          ///< its settings at each size, ascending; empty without any
+  std::optional<Remedy> remedy{};           ///< absent unless its settings achieve an AdviceAim
   std::string idle_group{};                 ///< the largest group that gets no work in any run; empty if there is none
   std::shared_ptr<const LongRun> longer{};  ///< may be null
-  double throughput = 0, missed_ratings = 0;
+  double throughput = 0;
+  double missed_ratings = 0;
   /// The share of the time in which a coordinator is busy that all miners share, however many they are; else 0.
   double hub_utilisation = 0;
   SideEffects side_effects{};
@@ -81,16 +87,18 @@ struct Untried {
 };
 
 struct Decision {
-  std::optional<DecisionLine> own{}, hardware{};
+  std::optional<DecisionLine> main_line{};  ///< it keeps the machines and the job
+  std::optional<DecisionLine> hardware{};   ///< it adds servers, aggregators or shared links
   std::optional<DecisionLine> trade_off{};  ///< it changes the job, or upgrades the weakest machines
-  std::vector<Untried> too_slow{}, too_large{};
-  std::uint64_t runs_without_memory = 0;  ///< of the whole search
-  std::uint64_t unlisted_changes = 0;     ///< they gain in short runs, but the budget allowed no confirmation
+  std::vector<Untried> too_slow{};          ///< to simulate within the budget
+  std::vector<Untried> too_large{};         ///< for the memory
+  std::uint64_t runs_without_memory = 0;    ///< of the whole search
+  std::uint64_t unlisted_changes = 0;       ///< they gain in short runs, but the budget allowed no confirmation
   /// These sizes missed the target, but their runs ended before the promised time.
   std::vector<std::uint64_t> undecided{};
   bool has_quorum = false;                 ///< the config as written drops work on purpose
   bool has_regions = false;                ///< a tree then has its aggregators in each region
-  std::uint64_t most_rounds = 0;           ///< that a run had to reach the target
+  std::uint64_t max_rounds = 0;            ///< that a run had to reach the target
   std::optional<std::string> stop_when{};  ///< of all designs, if the study's target replaces that of the config
   /// Without a target: the size with the best model as written, if that is better than the decision's.
   std::optional<std::uint64_t> learns_more{};

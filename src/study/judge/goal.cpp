@@ -70,7 +70,7 @@ ProblemSize problem_size_of_designs(const Goal& goal, std::span<const JudgedFigu
 
 // Returns the implied requirement that all runs reach their "stop_when".
 Requirement implied_stop_requirement(const RecordLayout& layout) {
-  return {.figure = {kStopFigure, kStopFigure, layout.place_of(kStopFigure)},
+  return {.figure = {kStopFigure, kStopFigure, layout.index_of(kStopFigure)},
           .text = std::string{kStopFigure} + " >= 1",
           .condition = {kStopFigure, config::Condition::Comparison::at_least, 1},
           .is_implied = true};
@@ -80,7 +80,7 @@ Requirement implied_stop_requirement(const RecordLayout& layout) {
 // written like a lost share.
 Requirement implied_work_requirement(const RecordLayout& layout, const WorkMeasure& measure) {
   const std::string name = name_of_shortfall(measure);
-  return {.figure = {name, "lost_share", layout.place_of("lost_share")},
+  return {.figure = {name, "lost_share", layout.index_of("lost_share")},
           .text = fmt::format("{} <= {:g} %", name, 100 * kToleratedShortfall),
           .condition = {"lost_share", config::Condition::Comparison::at_most, kToleratedShortfall},
           .is_implied = true,

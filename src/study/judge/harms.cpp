@@ -20,12 +20,15 @@ std::vector<double> values_in_runs(const FiguresOfRuns& runs, std::string_view p
   return values;
 }
 
+// Returns the difference of two means above which a figure counts as worse.
 double smallest_harm(const experiment::FigureTraits& figure, double lower_mean, RivalKind kind) {
+  const double tolerance_of_share = kind == RivalKind::unchanged ? 0.01 : 0.05;
+  const double relative_tolerance = kind == RivalKind::unchanged ? 0.05 : 0.1;
   const bool is_share = range_of(figure.unit).high == 1;
-  if (kind == RivalKind::unchanged) return is_share ? 0.01 : 0.05 * lower_mean;
-  return is_share ? 0.05 : 0.1 * lower_mean;
+  return is_share ? tolerance_of_share : relative_tolerance * lower_mean;
 }
 
+// Whether the first values lie above the second ones: all of them, or their 95 % interval.
 bool are_apart(std::span<const double> high, std::span<const double> low) {
   if (std::ranges::min(high) > std::ranges::max(low)) return true;
   const std::optional<statistics::Interval> above = statistics::student_interval(high);
@@ -33,6 +36,7 @@ bool are_apart(std::span<const double> high, std::span<const double> low) {
   return above && below && above->low > below->high;
 }
 
+// Whether the differences of paired values are positive: all of them, or their 95 % interval.
 bool are_apart_in_pairs(std::span<const double> high, std::span<const double> low) {
   if (high.size() != low.size()) return false;
   std::vector<double> differences(high.size());
@@ -42,24 +46,28 @@ bool are_apart_in_pairs(std::span<const double> high, std::span<const double> lo
   return interval && interval->low > 0;
 }
 
-bool is_clear_harm(std::string_view path, std::span<const double> own, std::span<const double> rival, RivalKind kind) {
-  if (own.empty() || rival.empty()) return false;
+// Whether the design's values of a figure are worse than the rival's, by a large difference that is no chance.
+bool is_clear_harm(std::string_view path, std::span<const double> design, std::span<const double> rival,
+                   RivalKind kind) {
+  if (design.empty() || rival.empty()) return false;
+  // Name the two sides as they would lie if there is a harm.
   const experiment::FigureTraits figure = experiment::traits_of(path);
   const bool is_higher_better = figure.better == experiment::Better::higher;
-  const std::span<const double> high = is_higher_better ? rival : own;
-  const std::span<const double> low = is_higher_better ? own : rival;
+  const std::span<const double> high = is_higher_better ? rival : design;
+  const std::span<const double> low = is_higher_better ? design : rival;
   const double lower_mean = statistics::mean(low);
   const bool is_large = statistics::mean(high) - lower_mean > smallest_harm(figure, lower_mean, kind);
   if (!is_large) return false;
-  return are_apart(high, low) || (kind == RivalKind::unchanged && are_apart_in_pairs(high, low));
+  const bool has_same_seeds = kind == RivalKind::unchanged;
+  return are_apart(high, low) || (has_same_seeds && are_apart_in_pairs(high, low));
 }
 
 }  // namespace
 
-std::vector<Harm> harms_of(const FiguresOfRuns& own, const FiguresOfRuns& rival, RivalKind kind) {
+std::vector<Harm> harms_of(const FiguresOfRuns& design, const FiguresOfRuns& rival, RivalKind kind) {
   std::vector<Harm> harms;
   for (const char* const path : experiment::kKeyPaths) {
-    const std::vector<double> after = values_in_runs(own, path);
+    const std::vector<double> after = values_in_runs(design, path);
     const std::vector<double> before = values_in_runs(rival, path);
     if (is_clear_harm(path, after, before, kind))
       harms.push_back({path, {statistics::mean(before), statistics::mean(after)}});
@@ -67,16 +75,21 @@ std::vector<Harm> harms_of(const FiguresOfRuns& own, const FiguresOfRuns& rival,
   return harms;
 }
 
-std::vector<HarmAgainstRival> largest_harms(const FiguresOfRuns& own, std::span<const FiguresOfRuns> rivals) {
+std::vector<HarmAgainstRival> largest_harms(const FiguresOfRuns& design, std::span<const FiguresOfRuns> rivals) {
   std::vector<HarmAgainstRival> all;
-  for (std::size_t rival = 0; rival < rivals.size(); ++rival)
-    for (Harm& harm : harms_of(own, rivals[rival], RivalKind::other)) all.push_back({std::move(harm), rival});
+  for (std::size_t rival = 0; rival < rivals.size(); ++rival) {
+    for (Harm& harm : harms_of(design, rivals[rival], RivalKind::other)) all.push_back({std::move(harm), rival});
+  }
+
+  // Sort the harms by their columns, with the largest of each figure first, and keep only that one.
   const auto column_of = [](const HarmAgainstRival& found) {
     return std::ranges::find(experiment::kKeyPaths, found.harm.figure);
   };
-  std::ranges::stable_sort(all, {}, [&](const HarmAgainstRival& found) {
-    return std::pair{column_of(found), -std::abs(found.harm.mean.after - found.harm.mean.before)};
-  });
+  const auto rank_of = [&](const HarmAgainstRival& found) {
+    const double difference = std::abs(found.harm.mean.after - found.harm.mean.before);
+    return std::pair{column_of(found), -difference};
+  };
+  std::ranges::stable_sort(all, {}, rank_of);
   const auto smaller = std::ranges::unique(all, {}, column_of);
   all.erase(smaller.begin(), smaller.end());
   return all;

@@ -20,18 +20,18 @@ enum class RivalKind : std::uint8_t {
   other,      ///< another size or cell, whose figures may differ by more for harmless reasons
 };
 
-/// Lists the key figures in which `own` is clearly worse, in the order of their columns. `Harm::mean` has the rival's
-/// mean first. Against the unchanged network, a harm is one point of a share, or 5 % of another figure. Against another
-/// row, it is five points or 10 %. It is clear if the values or the 95 % intervals do not overlap, or by a paired
-/// t-test against the unchanged network.
-[[nodiscard]] std::vector<Harm> harms_of(const FiguresOfRuns& own, const FiguresOfRuns& rival, RivalKind kind);
+/// Lists the key figures in which `design` is clearly worse, in the order of their columns. `Harm::mean` has the
+/// rival's mean first. Against the unchanged network, a harm is one point of a share, or 5 % of another figure. Against
+/// another row, it is five points or 10 %. It is clear if the values or the 95 % intervals do not overlap, or by a
+/// paired t-test against the unchanged network.
+[[nodiscard]] std::vector<Harm> harms_of(const FiguresOfRuns& design, const FiguresOfRuns& rival, RivalKind kind);
 
 struct HarmAgainstRival {
   Harm harm;
   std::size_t rival = 0;  ///< the index of the rival that is best in this figure
 };
 /// Compares with several rivals of RivalKind::other, and lists each figure once.
-[[nodiscard]] std::vector<HarmAgainstRival> largest_harms(const FiguresOfRuns& own,
+[[nodiscard]] std::vector<HarmAgainstRival> largest_harms(const FiguresOfRuns& design,
                                                           std::span<const FiguresOfRuns> rivals);
 
 }  // namespace stakemine::study

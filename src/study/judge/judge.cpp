@@ -96,7 +96,7 @@ JudgeRules JudgeRules::of(const experiment::ExperimentConfig& config, std::span<
           .has_rare_faults = experiment::has_chance_faults(config),
           .has_own_rule = study::has_own_rule(config),
           .tests_margin = std::ranges::any_of(changes, sets_time_limit) && can_be_slowed(config),
-          .most_seeds = static_cast<std::uint64_t>(seeds)};
+          .max_seeds = static_cast<std::uint64_t>(seeds)};
 }
 
 std::uint64_t fewest_new_seeds(const JudgeRules& rules, SeedEvidence evidence) {
@@ -104,8 +104,8 @@ std::uint64_t fewest_new_seeds(const JudgeRules& rules, SeedEvidence evidence) {
   constexpr std::uint64_t kSeedsWithTimeLimit = 20;
   constexpr std::uint64_t kSeedsWithVariation = 10;
   constexpr std::uint64_t kSeedsAtBoundary = 3;
-  const auto capped = [&](std::uint64_t seeds) { return std::min(seeds, rules.most_seeds); };
-  if (evidence.has_unobserved_fault) return std::max(kSeedsWithoutLoss, rules.most_seeds);
+  const auto capped = [&](std::uint64_t seeds) { return std::min(seeds, rules.max_seeds); };
+  if (evidence.has_unobserved_fault) return std::max(kSeedsWithoutLoss, rules.max_seeds);
   if (rules.is_at_boundary && rules.has_rare_faults) return capped(kSeedsWithRareFaults);
   if (rules.tests_margin) return capped(kSeedsWithTimeLimit);
   if (rules.is_at_boundary && evidence.has_varied) return capped(kSeedsWithVariation);
@@ -157,9 +157,9 @@ bool Judge::decide(CandidateSource& source, SeedRange seeds) {
     if (ruling == Ruling::untested) return false;
     source.record(ruling);
 
-    const bool allows_more_seeds = rules_.is_stochastic && seeds.count < rules_.most_seeds;
+    const bool allows_more_seeds = rules_.is_stochastic && seeds.count < rules_.max_seeds;
     if (allows_more_seeds && may_gain_from_more_seeds(ruling)) {
-      seeds.count = std::min(2 * seeds.count, rules_.most_seeds);
+      seeds.count = std::min(2 * seeds.count, rules_.max_seeds);
       continue;
     }
     // Keep a candidate with the ruling `rare_fault` too, because the fault would be just as rare with a safer one.
@@ -175,7 +175,7 @@ bool Judge::decide(CandidateSource& source, SeedRange seeds) {
     // refute it.
     const bool gets_whole_budget = allows_more_seeds && rules_.has_rare_faults && rules_.is_at_boundary;
     if (!gets_whole_budget) return true;
-    seeds.count = rules_.most_seeds;
+    seeds.count = rules_.max_seeds;
   }
 }
 
@@ -207,7 +207,7 @@ Ruling Judge::ruling_on_evidence() const {
   const std::size_t seeds = sample_.runs.size();
   SeedEvidence evidence{.has_varied = std::ranges::any_of(spreads_, &Spread::varies)};
   const std::uint64_t required_by_judge = fewest_new_seeds(rules_, evidence);
-  const std::uint64_t required_by_study = std::min(sample_.fewest_seeds, rules_.most_seeds);
+  const std::uint64_t required_by_study = std::min(sample_.min_seeds, rules_.max_seeds);
   if (seeds < required_by_judge || seeds < required_by_study) return Ruling::by_chance;
 
   // Begin with the best ruling, and lower it for each remaining doubt.
@@ -247,7 +247,7 @@ Ruling Judge::ruling_with_bad_run(const Constraint& constraint, const Spread& sp
   // nothing about rare losses.
   if (constraint.varies()) return Ruling::confirmed;
   std::uint64_t required_seeds = kSeedsWithoutLoss;
-  if (has_observed_all_faults(sample_.runs)) required_seeds = std::min(kSeedsWithoutLoss, rules_.most_seeds);
+  if (has_observed_all_faults(sample_.runs)) required_seeds = std::min(kSeedsWithoutLoss, rules_.max_seeds);
   return constraint.margins.size() >= required_seeds ? Ruling::confirmed : Ruling::rare_fault;
 }
 
@@ -272,7 +272,7 @@ bool Judge::is_hopeless(const Constraint& constraint) const {
   if (!are_most_runs_good) return true;
 
   // Predict the error of the mean with the whole budget. It shrinks with the square root of the number of seeds.
-  const double share_of_budget = static_cast<double>(margins.size()) / static_cast<double>(rules_.most_seeds);
+  const double share_of_budget = static_cast<double>(margins.size()) / static_cast<double>(rules_.max_seeds);
   const double error = constraint.slack - statistics::student_interval(margins)->low;
   const double error_with_whole_budget = error * std::sqrt(share_of_budget);
   return error_with_whole_budget >= constraint.slack;

@@ -53,7 +53,7 @@ inline const Constraint kConstraintWithoutResult{.slack = -std::numeric_limits<d
 struct Sample {
   std::vector<Constraint> constraints{};
   std::vector<RunFacts> runs{};
-  std::uint64_t fewest_seeds = 0;  ///< lets a study demand more seeds than the judge would
+  std::uint64_t min_seeds = 0;  ///< lets a study demand more seeds than the judge would
 
   [[nodiscard]] bool may_hold() const { return std::ranges::all_of(constraints, &Constraint::may_hold); }
 };
@@ -67,7 +67,7 @@ struct JudgeRules {
   bool has_rare_faults = false;  ///< whether faults or stragglers strike by chance
   bool has_own_rule = false;     ///< as study::has_own_rule()
   bool tests_margin = false;     ///< whether the candidate sets a time limit, and its network can be slowed down
-  std::uint64_t most_seeds = kMaxNewSeeds;
+  std::uint64_t max_seeds = kMaxNewSeeds;
   bool is_at_boundary = true;  ///< whether a search has pushed it to a limit, so that one more bad run may refute it
 
   /// \param changes turn the base config into the candidate. \param shards assigned in a run.

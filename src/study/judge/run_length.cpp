@@ -93,7 +93,7 @@ bool depends_on_rounds(const experiment::ExperimentConfig& config) {
 }
 
 std::optional<LongerLength> longer_length(const experiment::ExperimentConfig& config, const RunLength& run,
-                                          double most_assignments, double fewest_rounds) {
+                                          double max_assignments, double fewest_rounds) {
   constexpr double kMaxTimesAsLong = 1000;
   const bool uses_wall_clock = config.runtime.clock == experiment::Clock::wall;
   const bool has_ended_early = run.rounds < static_cast<double>(config.rounds);
@@ -106,7 +106,7 @@ std::optional<LongerLength> longer_length(const experiment::ExperimentConfig& co
   // Find the rounds that the budget allows. Allow fewer if the task really trains a model, because its assignments cost
   // far more than the budget assumes.
   const double max_factor = config.task.is<tasks::LearningTask>() ? kTimesAsLong : kMaxTimesAsLong;
-  const double allowed_factor = std::min(max_factor, most_assignments / run.assignments);
+  const double allowed_factor = std::min(max_factor, max_assignments / run.assignments);
   const double allowed_rounds = std::floor(run.rounds * allowed_factor);
   const double wanted_rounds = std::max(kTimesAsLong * run.rounds, std::ceil(fewest_rounds));
   const bool is_capped = allowed_rounds < wanted_rounds;
@@ -125,9 +125,9 @@ std::optional<LongerLength> longer_length(const experiment::ExperimentConfig& co
                       .is_capped = is_capped};
 }
 
-LongerLength within_budget(LongerLength length, const RunLength& run, double most_assignments) {
+LongerLength within_budget(LongerLength length, const RunLength& run, double max_assignments) {
   double allowed_rounds = INFINITY;
-  if (run.assignments > 0) allowed_rounds = std::floor(run.rounds * most_assignments / run.assignments);
+  if (run.assignments > 0) allowed_rounds = std::floor(run.rounds * max_assignments / run.assignments);
   if (allowed_rounds >= length.rounds) return length;
 
   const bool is_too_short = allowed_rounds < kMinTimesAsLong * run.rounds;

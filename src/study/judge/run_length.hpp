@@ -34,16 +34,16 @@ struct LongerLength {
 [[nodiscard]] bool depends_on_rounds(const experiment::ExperimentConfig& config);
 
 /// Returns eight times the rounds, or the horizon if that is later. Absent if the config describes one episode, uses
-/// the wall clock, or calls code of the user's. \param most_assignments of the longer run. \param fewest_rounds that it
+/// the wall clock, or calls code of the user's. \param max_assignments of the longer run. \param fewest_rounds that it
 /// wants.
 [[nodiscard]] std::optional<LongerLength> longer_length(const experiment::ExperimentConfig& config,
-                                                        const RunLength& run, double most_assignments,
+                                                        const RunLength& run, double max_assignments,
                                                         double fewest_rounds = 0);
 /// Each longer run of a curve without advice gets this budget instead of the judge's: 160 rounds of 400 miners.
 inline constexpr double kQuickAssignments = 64'000;
 
 /// Shortens a longer run to a smaller budget. \param run the short one.
-[[nodiscard]] LongerLength within_budget(LongerLength length, const RunLength& run, double most_assignments);
+[[nodiscard]] LongerLength within_budget(LongerLength length, const RunLength& run, double max_assignments);
 
 /// Returns the config of the longer run. \throws UserError if it is not legal.
 [[nodiscard]] experiment::ExperimentConfig with_length(const experiment::ExperimentConfig& config,

@@ -55,7 +55,7 @@ double Scorer::effective_time(std::span<const Probe> runs) const {
 }
 
 // At best, the same machines lose nothing and have a parallel efficiency of 1.
-double Scorer::most_gain(std::span<const Probe> runs) const {
+double Scorer::max_gain(std::span<const Probe> runs) const {
   if (std::isinf(effective_time(runs))) return INFINITY;
   // Lost updates may cost any number of further rounds to a target.
   if (has_target_ && mean_of_runs(runs, &Probe::loss) > 0) return INFINITY;

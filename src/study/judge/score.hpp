@@ -29,7 +29,7 @@ class Scorer {
   [[nodiscard]] double time_s(std::span<const Probe> runs) const;
   /// Returns the largest factor by which the same machines could shorten the effective time. It is infinite if it is
   /// unknown.
-  [[nodiscard]] double most_gain(std::span<const Probe> runs) const;
+  [[nodiscard]] double max_gain(std::span<const Probe> runs) const;
   /// Returns the round time that has the same effective time if nothing is lost. It is infinite if it is unknown.
   [[nodiscard]] double time_without_loss(std::span<const Probe> runs) const;
 

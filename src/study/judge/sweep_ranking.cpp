@@ -84,7 +84,7 @@ std::vector<SweepOption> ranked_options(const SweepTrials& judged, std::span<con
   for (SweepOption& candidate : ranked) {
     const SweepOption& best = ranked.front();
     const bool has_more_defects = defect_shares_of(candidate) > defect_shares_of(best);
-    candidate.place = has_more_defects ? RankPlace::set_aside : place_beside(best, candidate);
+    candidate.place = has_more_defects ? RankPlace::set_aside : rank_beside(best, candidate);
   }
   return ranked;
 }
@@ -140,7 +140,7 @@ SweepOption cell_candidate(const SweepTrials& judged, std::uint64_t cell) {
   return candidate;
 }
 
-RankPlace place_beside(const SweepOption& best, const SweepOption& other) {
+RankPlace rank_beside(const SweepOption& best, const SweepOption& other) {
   if (&best == &other) return RankPlace::best;
   // Compare no means if a run is missing, because they would cover only the runs that went well.
   if (best.missing + other.missing > 0) return RankPlace::undecided;

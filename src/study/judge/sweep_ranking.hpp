@@ -34,7 +34,7 @@ struct SweepOption {
 [[nodiscard]] SweepOption cell_candidate(const SweepTrials& judged, std::uint64_t cell);
 
 /// Compares the figure of an option with that of the best one. It never returns `set_aside`.
-[[nodiscard]] RankPlace place_beside(const SweepOption& best, const SweepOption& other);
+[[nodiscard]] RankPlace rank_beside(const SweepOption& best, const SweepOption& other);
 
 /// Orders the combinations of the axes that the designer of a network chooses. The other axes are the *setting*.
 struct SweepRanking {

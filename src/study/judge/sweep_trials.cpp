@@ -167,7 +167,7 @@ void SweepTrials::apply_implied_measures() {
   if (compares_ratings) fail_cells_with_little_work(kMeasureOfRatings);
   if (!traits_.is_flattered()) return;
 
-  const bool has_stop_metric = layout_.place_of(kStopFigure) < layout_.metrics().size();
+  const bool has_stop_metric = layout_.index_of(kStopFigure) < layout_.metrics().size();
   if (has_stop_metric) figures.push_back({kStopFigure});
   const ProblemSize size = problem_size_of_sweep(*sweep_, records_);
   for (const WorkMeasure& measure : implied_measures(figures, size)) fail_cells_with_little_work(measure);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The tightest time limit lies at a cliff: if the real network is a little slower than the model, most updates are
-/// late. New seeds do not show this, so the judge also tests a time limit on slower hardware.
+/// Tests a time limit on slower hardware. The tightest limit has no margin: if the real network is a little slower than
+/// the model, most updates are late. New seeds do not show this.
 #pragma once
 
 #include <cstdint>
@@ -33,11 +33,13 @@ inline constexpr const char* kOnSlowerHardware = "with links and computers that 
 
 /// False for a user's own network model.
 [[nodiscard]] bool can_be_slowed(experiment::ExperimentConfig config);
-/// Latencies and the times of faults stay as they are. \param changes have set the time limits in question.
+/// Returns the config with slower links and computers, unless the hardware is as described. Latencies and the times of
+/// faults stay as they are. \param changes have set the time limits that `slower_with_long_limits` lengthens.
 [[nodiscard]] experiment::ExperimentConfig on_hardware(experiment::ExperimentConfig config, Hardware hardware,
                                                        std::span<const config::Override> changes);
 
 /// Moves a time limit as far as the slower hardware moves all times, and rounds it to two digits on the safe side.
+/// \param goal `least` lengthens the limit, and `most` shortens it.
 [[nodiscard]] double with_margin(PlanGoal goal, double limit_s);
 
 }  // namespace stakemine::study

@@ -89,7 +89,7 @@ RecordLayout::RecordLayout(Kind kind, std::vector<std::string> paths, TraitsOf t
   metrics_ = std::move(metrics);
 }
 
-std::size_t RecordLayout::place_of(std::string_view path) const {
+std::size_t RecordLayout::index_of(std::string_view path) const {
   return index_of_stored_metric(*metrics_, path);
 }
 

@@ -73,7 +73,7 @@ class RecordLayout {
 
   [[nodiscard]] const std::vector<StoredMetric>& metrics() const { return *metrics_; }
   /// The index of the first metric with this path; the number of metrics if there is none.
-  [[nodiscard]] std::size_t place_of(std::string_view path) const;
+  [[nodiscard]] std::size_t index_of(std::string_view path) const;
   [[nodiscard]] RunView view(const TrialRecord& record, std::uint64_t seed = 0) const;
   /// Requires Kind::plan.
   [[nodiscard]] RunView view(const PlanRun& run, std::uint64_t seed) const;

@@ -31,24 +31,33 @@
 namespace stakemine::study {
 namespace {
 
-// No change of the timing mends a training that diverges.
+// Whether a size has a result and has not diverged. No change of the timing mends a training that diverges.
 bool can_be_advised(const SizeLimits& size) {
   return size.outcome && size.outcome != experiment::Outcome::diverged;
 }
 
-bool is_same_change(const Remedy& one, const Remedy& other) {
-  return text_of_changes(one.set) == text_of_changes(other.set);
+// Returns the gain without a limit; 0 unless its interval, if it has one, lies above 1.
+double significant_gain(const LimitGain& limit) {
+  const SpeedFactor& factor = limit.factor;
+  const bool may_be_chance = factor.interval && factor.interval->low <= 1;
+  return may_be_chance ? 0 : factor.value;
+}
+
+bool is_same_change(const Remedy& first, const Remedy& second) {
+  return text_of_changes(first.set) == text_of_changes(second.set);
 }
 
 void add_new_remedies(const std::vector<Remedy>& remedies, SizeLimits& size) {
-  for (const Remedy& remedy : remedies)
-    if (std::ranges::none_of(size.remedies, std::bind_front(is_same_change, std::cref(remedy))))
-      size.remedies.push_back(remedy);
+  for (const Remedy& remedy : remedies) {
+    const auto is_same = [&](const Remedy& listed) { return is_same_change(remedy, listed); };
+    if (std::ranges::none_of(size.remedies, is_same)) size.remedies.push_back(remedy);
+  }
 }
 
+// Gives a size its means with the decision's settings, or else with those of the line with more hardware.
 void add_advised_means(const Decision& decision, SizeLimits& size) {
-  const std::optional<DecisionLine>& line =
-      decision.own && !decision.own->curve.empty() ? decision.own : decision.hardware;
+  const bool has_decided_curve = decision.main_line && !decision.main_line->curve.empty();
+  const std::optional<DecisionLine>& line = has_decided_curve ? decision.main_line : decision.hardware;
   if (!line) return;
   const auto point = std::ranges::find(line->curve, size.nodes, &CurvePoint::nodes);
   if (point == line->curve.end()) return;
@@ -56,19 +65,36 @@ void add_advised_means(const Decision& decision, SizeLimits& size) {
   if (point->speed_up > 0) size.advised_speed_up = point->speed_up;
 }
 
+// Adds the diagnosis of the main size to that size and to the decision. The size must already have its remedies.
+void add_diagnosis_of_size(SizeAdvice advice, SizeLimits& size, Decision& decision) {
+  size.only_faster_miners_help = advice.only_faster_miners_help && size.remedies.empty();
+  for (const LimitGain& gain : advice.gains) {
+    const bool is_listed = std::ranges::count(size.gains, gain.limit, &LimitGain::limit) > 0;
+    if (!is_listed) size.gains.push_back(gain);
+  }
+  decision.unlisted_changes = advice.unlisted_changes;
+  decision.slow_parts = std::move(advice.slow_parts);
+}
+
+// Runs the whole search of a study: the decision, the advice, the limits and the longer runs of the curve.
 class StudySearch {
  public:
   StudySearch(const ScaleStudy& study, std::span<const TrialRecord> records, const Probes::Simulator* simulator)
       : study_(study), probes_(study, records, simulator) {
-    for (const std::uint64_t nodes : study.sizes()) search_.sizes.emplace(search_.sizes.begin())->nodes = nodes;
+    // List the sizes, the largest first.
+    for (const std::uint64_t nodes : study.sizes()) {
+      const auto size = search_.sizes.emplace(search_.sizes.begin());
+      size->nodes = nodes;
+    }
   }
 
   LimitSearch run() && {
     for (SizeLimits& size : search_.sizes) describe(size);
     probes_.check_miniature();
     together({[this] { advise(); }, [this] { check_curve(); }});
-    for (SizeLimits& size : search_.sizes) size.is_complete = probes_.missing() == 0;
-    if (probes_.missing() > 0 && !search_.decided) search_.best_so_far = probes_.progress().best();
+    const bool is_complete = probes_.missing() == 0;
+    for (SizeLimits& size : search_.sizes) size.is_complete = is_complete;
+    if (!is_complete && !search_.decided) search_.best_so_far = probes_.progress().best();
     return std::move(search_);
   }
 
@@ -89,49 +115,63 @@ class StudySearch {
 
   void advise() {
     if (!study_.options().seeks_advice) return;
+    // Only measure the limits if no size can be advised.
     const auto largest = std::ranges::find_if(search_.sizes, can_be_advised);
     if (largest == search_.sizes.end()) {
       Evaluator evaluator{study_, probes_, study_.sizes().back()};
       diagnose(evaluator);
       return;
     }
-    const auto reaching = std::ranges::find_if(search_.sizes, [this](const SizeLimits& size) {
-      return probes_.of_curve(size.nodes).value_or(Probe{}).time_to_target_s.has_value();
-    });
-    SizeLimits& main = reaching == search_.sizes.end() ? *largest : *reaching;
+
+    // Choose the main size: the largest that reaches the target, or else the largest that can be advised.
+    const auto reaches_target = [this](const SizeLimits& size) {
+      const std::optional<Probe> run = probes_.of_curve(size.nodes);
+      return run && run->time_to_target_s;
+    };
+    const auto reaching = std::ranges::find_if(search_.sizes, reaches_target);
+    const bool is_target_reached = reaching != search_.sizes.end();
+    SizeLimits& main = is_target_reached ? *reaching : *largest;
+
+    // Let the progress show the best size as written, until the search finds a better design.
     Evaluator evaluator{study_, probes_, main.nodes};
     Designs designs{evaluator, limiting_fields(evaluator)};
-    if (!evaluator.scorer().has_target())
+    if (!evaluator.scorer().has_target()) {
       for (const std::uint64_t nodes : study_.sizes()) designs.offer({nodes}, evaluator.on_curve(nodes, {}));
+    }
+
+    // Decide, advise the main size, and measure the limits side by side.
     DecisionWithAdvice found;
     SizeAdvice advice;
-    together({[&] { found = decide(designs); }, [&] { advice = advise_size(designs, main.nodes); },
-              [&] { diagnose(evaluator); }});
+    together({
+        [&] { found = decide(designs); },
+        [&] { advice = advise_size(designs, main.nodes); },
+        [&] { diagnose(evaluator); },
+    });
     designs.name_untried(found.decision);
     found.decision.runs_without_memory = probes_.runs_without_memory();
     found.decision.failed_runs = probes_.failed_runs();
+
+    // Give each size its remedies. If any size reaches the target, drop those that only miss it sooner.
+    const auto misses_target = [](const Remedy& remedy) { return remedy.check->reached == 0; };
     for (SizeLimits& size : search_.sizes) {
       add_new_remedies(found.remedies[size.nodes], size);
       if (&size == &main) add_new_remedies(advice.remedies, size);
-      // If another size reaches the target, it is no use to miss it sooner.
-      if (reaching != search_.sizes.end())
-        std::erase_if(size.remedies, [](const Remedy& one) { return one.check->reached == 0; });
+      if (is_target_reached) std::erase_if(size.remedies, misses_target);
     }
-    main.only_faster_miners_help = advice.only_faster_miners_help && main.remedies.empty();
-    for (const LimitGain& gain : advice.gains)
-      if (std::ranges::count(main.gains, gain.limit, &LimitGain::limit) == 0) main.gains.push_back(gain);
-    found.decision.unlisted_changes = advice.unlisted_changes;
-    found.decision.slow_parts = std::move(advice.slow_parts);
+    add_diagnosis_of_size(std::move(advice), main, found.decision);
     if (probes_.missing() == 0) conclude(std::move(found));
   }
 
+  // Measures the limits of the largest size, and the effect of noise on each size.
   void diagnose(Evaluator& evaluator) {
     for_each_together(search_.sizes, [&](SizeLimits& size) {
-      if (&size == search_.sizes.data()) size.gains = measure_limits(evaluator);
+      const bool is_largest = &size == &search_.sizes.front();
+      if (is_largest) size.gains = measure_limits(evaluator);
       if (can_be_advised(size)) size.round_s_with_noise = effect_of_noise(evaluator, size.nodes);
     });
   }
 
+  // Stores the decision of a complete search in the result.
   void conclude(DecisionWithAdvice found) {
     const Decision& decision = found.decision;
     for (SizeLimits& size : search_.sizes) {
@@ -139,7 +179,7 @@ class StudySearch {
       for (const Untried& untried : decision.too_slow)
         if (untried.nodes == size.nodes) size.skipped.push_back(untried.set);
     }
-    if (decision.own) search_.decided = decision.own->design;
+    if (decision.main_line) search_.decided = decision.main_line->design;
     if (decision.hardware) search_.with_hardware = decision.hardware->design;
     search_.peak = found.peak;
     search_.decision = std::make_shared<const Decision>(std::move(found.decision));
@@ -167,46 +207,56 @@ bool is_source_of_mismatch(std::string_view limit) {
 }
 
 const LimitGain* bottleneck_of(std::span<const LimitGain> limits) {
-  const auto gain = [](const LimitGain& one) {
-    return one.factor.interval && one.factor.interval->low <= 1 ? 0 : one.factor.value;
-  };
   const auto mismatch = std::ranges::find(limits, kMismatchLimit, &LimitGain::limit);
   const auto rounding = std::ranges::find(limits, kRoundingLimit, &LimitGain::limit);
-  // If stakes and speeds cancel each other, equal ones help only because their shares are rounded less.
-  const bool is_rounding =
-      mismatch != limits.end() && rounding != limits.end() && gain(*rounding) >= std::max(kLeastGain, gain(*mismatch));
-  const auto merit = [&](const LimitGain& one) {
-    return is_rounding && (one.limit == name_of(Limit::stake) || one.limit == name_of(Limit::speed)) ? 0 : gain(one);
-  };
-  const auto best = std::ranges::max_element(limits, {}, merit);
-  if (best == limits.end() || merit(*best) < kLeastGain) return nullptr;
-  const double alike = std::max(kLeastGain, part_of_gain(merit(*best), kAlikeGain));
   const auto stragglers = std::ranges::find(limits, kStragglerLimit, &LimitGain::limit);
-  if (stragglers != limits.end() && is_source_of_mismatch(best->limit) && gain(*stragglers) >= alike)
-    return &*stragglers;
-  const auto specific = std::ranges::find_if(limits, [&](const LimitGain& one) {
-    const bool explains =
-        best == mismatch ? is_source_of_mismatch(one.limit) : best == rounding && one.limit == "too few shards";
-    return explains && merit(one) >= alike;
-  });
-  return specific != limits.end() ? &*specific : &*best;
+
+  // Ignore the limits of stake and speed if the rounding gains as much as the mismatch. Stakes and speeds then cancel
+  // each other, and equal ones help only because their shares are rounded less.
+  const bool has_both_parts = mismatch != limits.end() && rounding != limits.end();
+  const bool blames_rounding =
+      has_both_parts && significant_gain(*rounding) >= std::max(kLeastGain, significant_gain(*mismatch));
+  const auto counted_gain = [&](const LimitGain& entry) {
+    const bool is_stake_or_speed = entry.limit == name_of(Limit::stake) || entry.limit == name_of(Limit::speed);
+    return blames_rounding && is_stake_or_speed ? 0 : significant_gain(entry);
+  };
+  const auto best = std::ranges::max_element(limits, {}, counted_gain);
+  if (best == limits.end() || counted_gain(*best) < kLeastGain) return nullptr;
+
+  // Prefer a more specific limit that explains the best one, and gains about as much.
+  const double alike_gain = std::max(kLeastGain, part_of_gain(counted_gain(*best), kAlikeGain));
+  const bool stragglers_gain_alike = stragglers != limits.end() && significant_gain(*stragglers) >= alike_gain;
+  if (stragglers_gain_alike && is_source_of_mismatch(best->limit)) return &*stragglers;
+  for (const LimitGain& entry : limits) {
+    const bool explains_mismatch = best == mismatch && is_source_of_mismatch(entry.limit);
+    const bool explains_rounding = best == rounding && entry.limit == "too few shards";
+    if ((explains_mismatch || explains_rounding) && counted_gain(entry) >= alike_gain) return &entry;
+  }
+  return &*best;
 }
 
 std::vector<SizedRemedy> ranked_remedies(const LimitSearch& search) {
   std::vector<SizedRemedy> all;
   for (const SizeLimits& size : search.sizes)
     for (const Remedy& remedy : size.remedies) all.push_back({size.nodes, &remedy});
-  std::ranges::stable_sort(all, {}, [](const SizedRemedy& one) {
-    return one.remedy->check.value_or(AdviceCheck{}).time_to_target_s.value_or(INFINITY);
-  });
+  const auto time_to_target_s = [](const SizedRemedy& entry) -> double {
+    const std::optional<AdviceCheck>& check = entry.remedy->check;
+    return check ? check->time_to_target_s.value_or(INFINITY) : INFINITY;
+  };
+  std::ranges::stable_sort(all, {}, time_to_target_s);
   if (search.decision == nullptr) return all;
-  for (const auto* const line : {&search.decision->trade_off, &search.decision->hardware, &search.decision->own}) {
-    if (!*line || !(*line)->remedy) continue;
-    const SizedRemedy first{(*line)->design.nodes, &*(*line)->remedy};
-    std::erase_if(all, [&](const SizedRemedy& one) {
-      return one.nodes == first.nodes && is_same_change(*one.remedy, *first.remedy);
+
+  // Move the remedy of each line of the answer to the front. The decision itself is moved last, and thus comes first.
+  const Decision& decision = *search.decision;
+  for (const std::optional<DecisionLine>* const optional_line :
+       {&decision.trade_off, &decision.hardware, &decision.main_line}) {
+    const std::optional<DecisionLine>& line = *optional_line;
+    if (!line || !line->remedy) continue;
+    const SizedRemedy decided{line->design.nodes, &*line->remedy};
+    std::erase_if(all, [&](const SizedRemedy& entry) {
+      return entry.nodes == decided.nodes && is_same_change(*entry.remedy, *decided.remedy);
     });
-    all.insert(all.begin(), first);
+    all.insert(all.begin(), decided);
   }
   return all;
 }
@@ -222,25 +272,31 @@ bool LimitSearch::is_complete() const {
 
 LimitSearch search_limits(const ScaleStudy& study, Journal& journal, const StudyOptions& options,
                           const SearchObserver& observer) {
-  return search_with_progress(study, journal, options, [&](const SearchProgress& progress, std::uint64_t nodes) {
+  const auto report_share = [&](const SearchProgress& progress, std::uint64_t nodes) {
     if (observer) observer(progress.share(), nodes);
-  });
+  };
+  return search_with_progress(study, journal, options, report_share);
 }
 
 LimitSearch search_with_progress(const ScaleStudy& study, Journal& journal, const StudyOptions& options,
                                  const SearchProgress::Observer& observer) {
   if (study.base().runtime.clock == experiment::Clock::wall) return {};
-  StudyOptions fixed = options;  // The free memory must be measured before any run takes a part of it.
-  fixed.memory_limit_bytes = options.memory_limit_bytes.value_or(usable_memory_bytes());
-  const Probes::Simulator simulator{journal, fixed, observer};
+  // Fix the memory limit first. The free memory must be measured before any run takes a part of it.
+  StudyOptions with_memory_limit = options;
+  with_memory_limit.memory_limit_bytes = options.memory_limit_bytes.value_or(usable_memory_bytes());
+  const Probes::Simulator simulator{journal, with_memory_limit, observer};
+
   LimitSearch search;
-  const auto seek = [&] { search = StudySearch{study, journal.records(), &simulator}.run(); };
+  const auto run_search = [&] { search = StudySearch{study, journal.records(), &simulator}.run(); };
   if (has_parallel_runs(options)) {
-    with_one_queue({batch_threads(options.threads), *fixed.memory_limit_bytes, options.stop}, seek);
+    const BatchLimits limits{batch_threads(options.threads), *with_memory_limit.memory_limit_bytes, options.stop};
+    with_one_queue(limits, run_search);
   } else {
+    // With one thread, make the runs on the caller's thread. A user's code must never run there.
     std::optional<engine::DedicatedThread> for_runs;
-    if (batch_threads(options.threads) == 1 && !has_users_code(study.base())) for_runs.emplace();
-    seek();
+    const bool has_one_thread = batch_threads(options.threads) == 1;
+    if (has_one_thread && !has_users_code(study.base())) for_runs.emplace();
+    run_search();
   }
   journal.sync();
   return search;
