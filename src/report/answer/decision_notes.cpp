@@ -96,9 +96,9 @@ std::vector<Clause> facts_of_line(const ScaleReport& report, const DecisionLine&
 
 // A model may need more of the shorter rounds.
 Clause quality_of_decision(const ScaleReport& report, const study::Decision& decision) {
-  if (report.target || !decision.main_line->quality) return {};
+  if (report.target || !decision.own->quality) return {};
   const std::string path = path_of_scale_column(report.quality);
-  Clause text = say("{} {}", capitalised(quality_label(report)), format_result(path, *decision.main_line->quality));
+  Clause text = say("{} {}", capitalised(quality_label(report)), format_result(path, *decision.own->quality));
   for (std::size_t index = 0; index < report.network.cells.size(); ++index)
     if (const ScaleSize size{report.network, index}; size.nodes() == decision.learns_more)
       text += say(", but {} with {}; to decide by the time to a quality, use `{}`",
@@ -136,7 +136,7 @@ Clause end_of_range(const ScaleReport& report, const DecisionLine& line) {
 // These fields belong to the study and not to one design, so only the decision names them.
 Clause fields_of_target(const ScaleReport& report, const study::Decision& decision) {
   std::vector<std::string> fields;
-  if (const std::uint64_t rounds = decision.main_line->design.rounds; rounds != report.rounds)
+  if (const std::uint64_t rounds = decision.own->design.rounds; rounds != report.rounds)
     fields.push_back(fmt::format("`/rounds={}`", rounds));
   if (decision.stop_when) fields.push_back(fmt::format("`/stop_when={}`", *decision.stop_when));
   return fields.empty() ? Clause{} : say("For the target, the file also has {}.", listed_words(fields));
@@ -149,22 +149,21 @@ std::vector<Clause> notes_on_line(const ScaleReport& report, const DecisionLine&
   std::vector<Clause> notes{doubt_about_line(report, line)};
   std::ranges::copy(facts_of_line(report, line), std::back_inserter(notes));
   std::ranges::copy(side_effects_of_line(report, line), std::back_inserter(notes));
-  const std::optional<DecisionLine>& main_line = report.search.decision->main_line;
+  const std::optional<DecisionLine>& own = report.search.decision->own;
   for (const std::string& caution : line.design.cautions)
-    if (!main_line || &line == &*main_line || std::ranges::count(main_line->design.cautions, caution) == 0)
-      notes.emplace_back(caution);
+    if (!own || &line == &*own || std::ranges::count(own->design.cautions, caution) == 0) notes.emplace_back(caution);
   return notes;
 }
 
 std::vector<Clause> notes_on_decision(const ScaleReport& report, const study::Decision& decision) {
-  std::vector<Clause> notes = notes_on_line(report, *decision.main_line);
+  std::vector<Clause> notes = notes_on_line(report, *decision.own);
   notes.insert(notes.begin(), quality_of_decision(report, decision));
-  notes.push_back(reason_without_gain(report, *decision.main_line));
+  notes.push_back(reason_without_gain(report, *decision.own));
   if (decision.has_quorum) notes.emplace_back("Work that your quorum drops does not count against a design.");
   if (!decision.undecided.empty())
     notes.push_back(say("Undecided against {}, whose {} ended sooner (use more `--rounds`).",
                         listed_sizes(decision.undecided), plural(decision.max_rounds, "round")));
-  notes.push_back(end_of_range(report, *decision.main_line));
+  notes.push_back(end_of_range(report, *decision.own));
   notes.push_back(fields_of_target(report, decision));
   return notes;
 }

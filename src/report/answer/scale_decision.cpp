@@ -118,11 +118,11 @@ class LineWriter {
   }
 
   void add_decision(const study::Decision& decision) const {
-    if (!decision.main_line) {
+    if (!decision.own) {
       findings_.add(kDecisionTopic, FindingRank::answer, say("No decision: {}.", why_undecided(report_, decision)));
       return;
     }
-    const DecisionLine& line = *decision.main_line;
+    const DecisionLine& line = *decision.own;
     const std::string before = line.as_written ? " (" + time_as_written(report_, *line.as_written) + ")" : "";
     const Clause promise = say("{}{}.", promise_of_line(report_, line), before);
     add(kOwnLine, join_clauses({promise, throughput_of_line(report_, line)}, " "), line.design,
@@ -175,7 +175,7 @@ void add_decided_lines(const ScaleReport& report, const std::string& folder, Fin
 }
 
 std::vector<DecisionCard> cards_of_decision(const ScaleReport& report) {
-  const DecisionLine& line = *report.search.decision->main_line;
+  const DecisionLine& line = *report.search.decision->own;
   const DecidedDesign& design = line.design;
   std::string basis = design.seeds > 1 ? "mean of " + plural(design.seeds, "new seed") : "1 seed";
   if (line.long_run_s) basis += fmt::format("; {} in longer runs", decided_time(report, *line.long_run_s));

@@ -87,7 +87,7 @@ struct Untried {
 };
 
 struct Decision {
-  std::optional<DecisionLine> main_line{};  ///< it keeps the machines and the job
+  std::optional<DecisionLine> own{};        ///< it keeps the machines and the job
   std::optional<DecisionLine> hardware{};   ///< it adds servers, aggregators or shared links
   std::optional<DecisionLine> trade_off{};  ///< it changes the job, or upgrades the weakest machines
   std::vector<Untried> too_slow{};          ///< to simulate within the budget

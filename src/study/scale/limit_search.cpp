@@ -56,8 +56,8 @@ void add_new_remedies(const std::vector<Remedy>& remedies, SizeLimits& size) {
 
 // Gives a size its means with the decision's settings, or else with those of the line with more hardware.
 void add_advised_means(const Decision& decision, SizeLimits& size) {
-  const bool has_decided_curve = decision.main_line && !decision.main_line->curve.empty();
-  const std::optional<DecisionLine>& line = has_decided_curve ? decision.main_line : decision.hardware;
+  const bool has_decided_curve = decision.own && !decision.own->curve.empty();
+  const std::optional<DecisionLine>& line = has_decided_curve ? decision.own : decision.hardware;
   if (!line) return;
   const auto point = std::ranges::find(line->curve, size.nodes, &CurvePoint::nodes);
   if (point == line->curve.end()) return;
@@ -179,7 +179,7 @@ class StudySearch {
       for (const Untried& untried : decision.too_slow)
         if (untried.nodes == size.nodes) size.skipped.push_back(untried.set);
     }
-    if (decision.main_line) search_.decided = decision.main_line->design;
+    if (decision.own) search_.decided = decision.own->design;
     if (decision.hardware) search_.with_hardware = decision.hardware->design;
     search_.peak = found.peak;
     search_.decision = std::make_shared<const Decision>(std::move(found.decision));
@@ -249,7 +249,7 @@ std::vector<SizedRemedy> ranked_remedies(const LimitSearch& search) {
   // Move the remedy of each line of the answer to the front. The decision itself is moved last, and thus comes first.
   const Decision& decision = *search.decision;
   for (const std::optional<DecisionLine>* const optional_line :
-       {&decision.trade_off, &decision.hardware, &decision.main_line}) {
+       {&decision.trade_off, &decision.hardware, &decision.own}) {
     const std::optional<DecisionLine>& line = *optional_line;
     if (!line || !line->remedy) continue;
     const SizedRemedy decided{line->design.nodes, &*line->remedy};

@@ -93,7 +93,7 @@ class DecisionSearch {
     DecisionWithAdvice found;
     Decision& decision = found.decision;
     together({
-        [&] { decision.main_line = line_of(decided); },
+        [&] { decision.own = line_of(decided); },
         [&] { decision.hardware = line_of(winners.hardware); },
         [&] { decision.trade_off = line_of(winners.trade_off); },
         [&] { found.remedies = remedies_of(decided, winners.hardware); },
@@ -104,7 +104,7 @@ class DecisionSearch {
     decision.has_regions = !study_.base().network.make()->places().empty();
     decision.max_rounds = evaluator_.rounds(Length::whole);
     if (study_.options().target_accuracy) decision.stop_when = base_of_size(study_, evaluator_.largest()).stop_when;
-    if (!decision.main_line) {
+    if (!decision.own) {
       decision.misses_all_ratings = misses_all_ratings();
       return found;
     }
