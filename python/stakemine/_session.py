@@ -13,8 +13,8 @@ from typing import Any
 
 from . import _generators
 from ._state.memory import Memory, owner_of
-from ._state.places import Missing, Store
 from ._state.snapshot import loads_with
+from ._state.stores import Missing, Store
 
 _CODE = (types.ModuleType, types.FunctionType, types.MethodType, types.BuiltinMethodType)
 _ODD_STEP = 0x9E3779B97F4A7C15

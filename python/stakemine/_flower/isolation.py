@@ -14,9 +14,9 @@ from collections.abc import Sequence
 from typing import Any
 
 from .. import _generators
-from .._state.places import Store, Values
 from .._state.reach import Reach
 from .._state.snapshot import Changes, Snapshot, dumps_with, loads_with
+from .._state.stores import Store, Values
 
 _MAX_NUMBERS = 100_000  # An array that is larger than this and than the model counts as data.
 

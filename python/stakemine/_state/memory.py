@@ -24,8 +24,8 @@ import numpy
 
 from .. import _call
 from . import source
-from .places import Generator, Globals, Missing, Store, Values
 from .reach import Reach
+from .stores import Generator, Globals, Missing, Store, Values
 
 _MAX_NUMBERS = 2_000_000  # A larger array counts as data.
 _POLICY = "/allocation/policy"

@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from . import source
-from .places import Cell, Class, Globals, Store, store_of
+from .stores import Cell, Class, Globals, Store, store_of
 
 _SCALARS = (type(None), int, float, complex, str, bytes)
 _CODE = (types.FunctionType, type)

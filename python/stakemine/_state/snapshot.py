@@ -8,8 +8,8 @@ import pickle
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from .places import Missing, Values
 from .reach import Reach
+from .stores import Missing, Values
 
 Changes = dict[int, Values]  # by the index of the store
 

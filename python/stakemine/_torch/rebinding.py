@@ -12,7 +12,7 @@ from typing import Any
 import torch
 
 from .._state import source
-from .._state.places import Cell
+from .._state.stores import Cell
 
 _LONGEST_SEARCHED = 10_000  # A longer collection counts as data.
 _DEEPEST = 40
