@@ -59,6 +59,13 @@ class RareThings(Case):
         self.scale(network, *LARGE)
         self.assertEqual(self.read("out/decision.json")["exchange"]["type"], "tree", self.said)
 
+    def test_a_tree_under_crashes_gets_a_fitted_wait(self):
+        self.scale({"rounds": 8, "task": TASK | {"shards": 1024, "shard_time": "1 s", "shard_size": "10 kB", "result_size": "5 MB"},
+                    "miners": [{"count": 256}], "network": {"hub": {"bandwidth": "1 Gbit/s"}},
+                    "exchange": {"type": "tree", "aggregators": 8, "wait": "10 min"}, "protocol": {"deadline": "30 min"},
+                    "faults": {"churn": [{"type": "exponential", "up": "1 h", "down": "1 min"}]}}, "--nodes=32,128,256", "--seed=1")
+        self.assertIn("/exchange/wait", self.decided()["set"], self.said)
+
     def test_written_retries_do_not_cost_the_fitted_deadline(self):
         stake = {"type": "lognormal", "median": 5, "sigma": 1}
         miners = [{"count": 10, "stake": 50, "bandwidth": "1 Gbit/s", "cores": 32, "speed": "2 Gflop/s"},

@@ -74,6 +74,7 @@ inline constexpr const char* kManyShards = "20 per miner";
 inline constexpr const char* kHubExchange = "hub";
 inline constexpr const char* kAllToAll = "all to all";
 inline constexpr const char* kShortestFitted = "shortest fitted";
+inline constexpr const char* kUsualFitted = "usual fitted";
 inline constexpr const char* kWithPieces = "on";
 
 /// A *design* is a size with a value for some settings.

@@ -55,6 +55,7 @@ const AppliedDesign& SettingMenu::apply(const ScaleDesign& design) {
   applied.text = text_of_changes(overrides_of(applied.change));
   applied.has_queue = draft.queue().has_value();
   applied.has_heartbeats = applied.has_queue && draft.queue()->heartbeat;
+  applied.has_tree = draft.has_tree();
   if (!applied.change.empty()) applied.needed_budget = needed_budget(draft);
   return applied;
 }

@@ -23,6 +23,7 @@ struct AppliedDesign {
   DesignRole role = DesignRole::setting;
   bool has_queue = false;
   bool has_heartbeats = false;
+  bool has_tree = false;
   double needed_budget = 0;  ///< of a study that can afford to simulate it
 };
 

@@ -23,7 +23,7 @@ struct FittedDeadline {
   const char* name;
   double rounds;
 };
-constexpr FittedDeadline kUsualDeadline{"usual fitted", 4};
+constexpr FittedDeadline kUsualDeadline{kUsualFitted, 4};
 constexpr std::array kFittedDeadlines{FittedDeadline{kShortestFitted, kMinFittedMultiple}, kUsualDeadline,
                                       FittedDeadline{"longest fitted", 10}};
 
@@ -191,7 +191,10 @@ SettingValues wait_values(const Draft& draft) {
   SettingValues values = longer_values_of(draft, "/exchange/wait");
   if (!draft.written().faults.can_lose()) return values;
   const Change fitted = time_limit_in_rounds("/exchange/wait", kMinFittedMultiple);
-  values.push_back({.name = kShortestFitted, .change = fitted, .fitted_to = FittedTo::round});
+  values.push_back({.name = kShortestFitted,
+                    .change = fitted,
+                    .companions = {{{Setting::retries, "8"}}},
+                    .fitted_to = FittedTo::round});
   return values;
 }
 

@@ -12,8 +12,12 @@ namespace {
 
 ScaleDesign with_protection(Screening& screening, const ScaleDesign& design) {
   if (!screening.study().base().faults.can_lose()) return design;
-  const NamedValues protection{{Setting::retries, "8"}, {Setting::deadline, kShortestFitted}};
-  return screening.menu(design.nodes)->with(design, protection).value_or(design);
+  SettingMenu& menu = *screening.menu(design.nodes);
+  const NamedValue retries{Setting::retries, "8"};
+  const NamedValues of_star{retries, {Setting::deadline, kShortestFitted}};
+  // An aggregator must stop waiting well before the deadline, or one crash loses the work of all its miners.
+  const NamedValues of_tree{retries, {Setting::deadline, kUsualFitted}, {Setting::wait, kShortestFitted}};
+  return menu.with(design, menu.apply(design).has_tree ? of_tree : of_star).value_or(design);
 }
 
 Screened screen_on_base(Screening& screening, const NamedValues& values, const StandardBase& base, DesignRole role) {

@@ -6,7 +6,7 @@
 ///    the rounding stays as it is.
 /// 2. Work by speed with the queue `guided`, a prefetch of 1, four backups and heartbeats.
 ///
-/// Under faults, both have a fitted deadline and retries.
+/// Under faults, both have a fitted deadline and retries, and in a tree a fitted wait.
 #pragma once
 
 #include "study/scale/evaluate/screening.hpp"
