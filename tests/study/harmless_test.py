@@ -99,6 +99,23 @@ class TimeLimits(Case):
         slower = self.summary(decision, "--set=/validators/0/evaluation_time=1.25s")
         self.assertEqual((slower["consensus"]["missed_ratings"], slower["pay"]["unpaid_share"]), (0, 0))
 
+    def far_network(self, rating_deadline, *more_validators):
+        """TCP's window makes these links several times slower, but hardly the round."""
+        return RATED | {"task": {"type": "timing", "parameters": "50M", "step_time": "900 s", "shards": 128},
+                        "network": {"link": {"bandwidth": "1 Gbit/s", "latency": "50 ms"}},
+                        "validators": [{"count": 5, "evaluation_time": "0.2 s"}, *more_validators],
+                        "consensus": {"type": "yuma", "rating_deadline": rating_deadline}}
+
+    def test_a_fitted_limit_leaves_time_for_tcp(self):
+        self.scale(self.far_network("1 h", SILENT), "16")
+        self.assertIn("/consensus/rating_deadline", self.decided()["set"], self.said)
+        self.assertEqual(self.summary(self.decision(), "--set=/network/tcp={}")["consensus"]["missed_ratings"], 0, self.said)
+
+    def test_ratings_that_only_tcp_makes_late_are_named(self):
+        miners = [{"count": 16, "stake": {"type": "lognormal", "median": 5, "sigma": 1}}]
+        self.scale(self.far_network("35 s") | {"miners": miners}, "16")
+        self.assertRegex(self.said, r"With TCP, it takes [\d.]+ s, and 100 % of the ratings come too late")
+
     def scale_votes(self, keys, has_ratings, **network):
         """The keys of the votes stand in `quorum` beside ratings, and otherwise in `consensus` itself."""
         rule = {"consensus": {"type": "quorum"} | keys}
@@ -196,6 +213,13 @@ class Lines(Case):
         said = self.scale(RATED, "32")
         self.assertIn("It is slower than as written, by 30.", said)
         self.assertIn("In return: missed ratings 0 % instead of 100 %; unpaid miners 0 % instead of 100 %.", said)
+
+    def test_a_gain_that_the_warm_up_hides_is_named(self):
+        self.scale({"rounds": 30, "task": {"type": "timing", "parameters": "2M", "step_time": "20 s"},
+                    "miners": [{"count": 64, "speed": {"type": "lognormal", "median": "1 Gflop/s", "sigma": 0.6}}],
+                    "protocol": {"mode": "asynchronous", "asynchronous": {"buffer": 8}, "deadline": "2 h"},
+                    "faults": {"churn": [{"type": "exponential", "up": "5 min", "down": "1 min"}]}}, "64")
+        self.assertRegex(self.said, r"In return: [\d.]+ s a round in longer runs instead of \d\d")
 
     def test_a_small_group_without_work_is_named(self):
         miners = [{"count": 15}, {"name": "old", "count": 1, "speed": "10 Mflop/s"}]

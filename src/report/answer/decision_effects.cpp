@@ -10,6 +10,7 @@
 #include "report/answer/choice.hpp"
 #include "report/answer/scale_curve.hpp"
 #include "study/judge/figure_estimate.hpp"
+#include "study/judge/long_run.hpp"
 #include "study/runs/changes.hpp"
 
 #include <algorithm>
@@ -70,9 +71,21 @@ bool adds_retries(const config::Override& change) {
   return config::pointer_of(change.path) == "/protocol/reassign" && change.value.number() > 0;
 }
 
+// Returns the round time that the size of the line has as written in longer runs, if a warm-up hides it.
+std::optional<double> written_long_run_s(const ScaleReport& report, const DecisionLine& line) {
+  const auto size = std::ranges::find(report.search.sizes, line.design.nodes, &study::SizeLimits::nodes);
+  if (size == report.search.sizes.end() || size->long_run == nullptr) return std::nullopt;
+  return size->long_run->differing_value("round_s");
+}
+
 std::vector<Clause> benefits_of_line(const ScaleReport& report, const DecisionLine& line,
                                      const study::CurvePoint& written) {
   std::vector<Clause> benefits;
+  const double later_s = line.long_run_s.value_or(line.design.time_s);
+  const std::optional<double> written_later_s = written_long_run_s(report, line);
+  if (line.longer != nullptr && written_later_s > (1 + study::kNotableDrift) * later_s)
+    benefits.push_back(say("{} a round in longer runs instead of {}", decided_time(report, later_s),
+                           decided_time(report, *written_later_s)));
   if (!report.target && written.throughput > 0 && line.throughput > (1 + study::kLeastDifference) * written.throughput)
     benefits.push_back(say("{} the useful work in a second", factor_text(line.throughput / written.throughput)));
   if (written.lost_work > line.design.lost_work_share)

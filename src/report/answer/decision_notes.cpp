@@ -26,9 +26,12 @@ using study::DecisionLine;
 Clause effect_of_tcp(const ScaleReport& report, const DecisionLine& line) {
   if (!line.with_tcp) return {};
   const study::CurvePoint& tcp = *line.with_tcp;
-  const bool loses_more = tcp.lost_work > line.design.lost_work_share + study::kLeastDifference;
-  return say("With TCP, it takes {}{}.", decided_time(report, tcp.time_s),
-             loses_more ? " and loses " + format_percent(tcp.lost_work) + " of the work" : "");
+  std::string losses;
+  if (tcp.lost_work > line.design.lost_work_share + study::kLeastDifference)
+    losses += fmt::format(" and loses {} of the work", format_percent(tcp.lost_work));
+  if (tcp.missed_ratings > line.missed_ratings + study::kLeastDifference)
+    losses += fmt::format(", and {} of the ratings come too late", format_percent(tcp.missed_ratings));
+  return say("With TCP, it takes {}{}.", decided_time(report, tcp.time_s), losses);
 }
 
 Clause missed_fault_of(const ScaleReport& report, const DecisionLine& line) {

@@ -26,6 +26,7 @@ struct CurvePoint {
   double lost_work = 0;   ///< the lost share of the work
   double speed_up = 0;    ///< 0 if it is unknown
   double throughput = 0;  ///< the useful work in a second, as in Probe::rated_work()
+  double missed_ratings = 0;
 };
 
 /// Holds a figure in which a line is clearly worse than a listed size as written.

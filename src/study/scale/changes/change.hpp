@@ -11,6 +11,7 @@
 
 #include <cstddef>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -75,6 +76,9 @@ struct Peer {
 [[nodiscard]] double round_number(int step);
 /// The last step whose number is at most `value`, which is positive.
 [[nodiscard]] int step_at_most(double value);
+
+/// Returns the change that adds TCP with its defaults; nothing if the config has TCP.
+[[nodiscard]] std::optional<config::Override> added_tcp(const experiment::ExperimentConfig& config);
 
 [[nodiscard]] bool is_time_limit(const FieldChange& field);
 /// Whether any field is of AdviceKind::design.

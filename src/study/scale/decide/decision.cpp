@@ -141,7 +141,8 @@ class DecisionSearch {
                       .lost_share = mean_of_runs(runs, &Probe::lost_share),
                       .lost_work = mean_of_runs(runs, &Probe::lost_work),
                       .speed_up = mean_speed_up_of(runs),
-                      .throughput = throughput_of(runs)};
+                      .throughput = throughput_of(runs),
+                      .missed_ratings = mean_of_runs(runs, &Probe::missed_ratings)};
   }
 
   std::vector<CurvePoint> curve_of(const Winner& winner) {
@@ -190,18 +191,19 @@ class DecisionSearch {
     constexpr double kNotableChange = 0.1;  // as in the warning of a single run
     const bool is_on_curve = promise.change.empty() && std::ranges::count(study_.sizes(), promise.nodes) > 0;
     if (is_on_curve) return std::nullopt;
-    const bool has_tcp = study_.base().network.make()->tcp() != nullptr;
-    if (has_tcp) return std::nullopt;
+    const std::optional<config::Override> tcp = added_tcp(study_.base());
+    if (!tcp) return std::nullopt;
 
-    const config::Override default_tcp{{"network", "tcp"}, config::Value::make_object()};
-    const Change change = promise.change + change_of_overrides({default_tcp});
+    const Change change = promise.change + change_of_overrides({*tcp});
     const auto point_if_different = [&](std::uint64_t seeds, double min_change) -> std::optional<CurvePoint> {
       const auto before = point_of(promise.nodes, evaluator_.beside(promise, promise.change, seeds));
       const auto after = point_of(promise.nodes, evaluator_.beside(promise, change, seeds));
       if (!before || !after) return std::nullopt;
       const bool has_other_time = std::abs(after->time_s - before->time_s) > min_change * before->time_s;
       const bool loses_more_work = after->lost_work > before->lost_work + kLeastDifference;
-      return has_other_time || loses_more_work ? after : std::nullopt;
+      const bool misses_more_ratings = after->missed_ratings > before->missed_ratings + kLeastDifference;
+      if (has_other_time || loses_more_work || misses_more_ratings) return after;
+      return std::nullopt;
     };
     // Run the other seeds only if the first one shows half of a notable change.
     const bool first_seed_differs = point_if_different(1, kNotableChange / 2).has_value();

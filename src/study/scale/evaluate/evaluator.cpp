@@ -309,6 +309,20 @@ std::vector<config::Override> Evaluator::made_calm(Change change, std::uint64_t 
   return set;
 }
 
+// Add TCP if the config lacks it and allows it. A real network has TCP, so a time limit must leave time for it.
+std::optional<Probe> Evaluator::calm_run(std::uint64_t nodes, const std::vector<config::Override>& set,
+                                         Fidelity fidelity) {
+  ProbeRequest request{nodes, 0, set, Hardware::as_described, fidelity};
+  const std::optional<config::Override> tcp = added_tcp(study_.base());
+  if (tcp) {
+    ProbeRequest with_tcp = request;
+    with_tcp.set.push_back(*tcp);
+    std::optional<Probe> run = probes_.run(with_tcp);
+    if (run) return run;
+  }
+  return probes_.run(request);
+}
+
 // Returns the longer of two round trips and the coordinator's time for one message of each miner. With two round trips,
 // a time limit of 1.5 times the result still holds if all latencies double.
 double Evaluator::shortest_wait_s(std::uint64_t nodes, const Probe& calm) const {
@@ -326,7 +340,7 @@ std::optional<double> Evaluator::time_of_work_s(std::uint64_t nodes, const Chang
       set.push_back({{"protocol", "mode"}, "synchronous"});
       set.push_back({{"protocol", "asynchronous"}, config::Value{}});
     }
-    const std::optional<Probe> calm = probes_.run({nodes, 0, set, Hardware::as_described, fidelity});
+    const std::optional<Probe> calm = calm_run(nodes, set, fidelity);
     if (!calm) continue;
     const double round_s = calm->round_s.value_or(kNoDeadlineS);
     if (round_s >= kNoDeadlineS) return std::nullopt;
@@ -340,7 +354,7 @@ std::optional<double> Evaluator::time_of_validators_s(std::uint64_t nodes, const
   const std::uint64_t rounds_of_epoch = ratings ? ratings->rounds_per_epoch : 1;
   std::vector<config::Override> set = made_calm(change, rounds_of_epoch);
   if (ratings) set.push_back({{"consensus", "rating_deadline"}, kNoDeadlineS});
-  const std::optional<Probe> calm = probes_.run({nodes, 0, set});
+  const std::optional<Probe> calm = calm_run(nodes, set, Fidelity::real);
   if (!calm || calm->missed_ratings > 0) return std::nullopt;
   const double epoch_s = calm->wait_s("wait_votes_s") * calm->rounds.value_or(1);
   if (epoch_s <= 0) return std::nullopt;  // Asynchronous miners do not wait for ratings.
