@@ -137,7 +137,7 @@ HAZARDS = [
     Hazard(
         "an asynchronous miner reads the current model",
         "protocol/asynchronous/pending_updates.cpp",
-        "sent.get()",
+        "snapshot.get()",
         "nullptr",
         ASYNCHRONOUS,
     ),
