@@ -11,7 +11,7 @@ namespace stakemine::protocol {
 /// The body of an assignment. Network faults are drawn by the tag, with which it begins.
 struct AssignmentBody {
   engine::ScatterItem item;
-  Duration head_start{};
+  Duration head_start{};  ///< The assignment counts as sent this much earlier than it was.
 };
 
 /// The body of an assignment of other shards than those of the first plan.

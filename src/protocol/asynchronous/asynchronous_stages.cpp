@@ -15,16 +15,16 @@ namespace stakemine::protocol {
 // engine's. They act only through their requests.
 class AsynchronousStages::ContextAhead final : public engine::Context {
  public:
-  explicit ContextAhead(engine::Context& proper) : proper_(proper) {}
+  explicit ContextAhead(engine::Context& engine_context) : engine_(engine_context) {}
 
   void go_to(VirtualTime time) { time_ = time; }
-  [[nodiscard]] bool is_ahead() const { return time_ > proper_.now(); }
+  [[nodiscard]] bool is_ahead_of_engine() const { return time_ > engine_.now(); }
 
-  [[nodiscard]] VirtualTime now() const override { return std::max(time_, proper_.now()); }
-  [[nodiscard]] engine::ActorId self() const override { return proper_.self(); }
-  void note(std::uint64_t value) override { proper_.note(value); }
-  [[nodiscard]] engine::Totals totals() const override { return proper_.totals(); }
-  void run_blocks(std::size_t count, const BlockWork& work) override { proper_.run_blocks(count, work); }
+  [[nodiscard]] VirtualTime now() const override { return std::max(time_, engine_.now()); }
+  [[nodiscard]] engine::ActorId self() const override { return engine_.self(); }
+  void note(std::uint64_t value) override { engine_.note(value); }
+  [[nodiscard]] engine::Totals totals() const override { return engine_.totals(); }
+  void run_blocks(std::size_t count, const BlockWork& work) override { engine_.run_blocks(count, work); }
 
   engine::Sent send(engine::ActorId, std::uint32_t, const engine::Body&, std::uint64_t, Duration) override { refuse(); }
   void scatter(const engine::ScatterRequest&) override { refuse(); }
@@ -35,26 +35,26 @@ class AsynchronousStages::ContextAhead final : public engine::Context {
  private:
   [[noreturn]] static void refuse() { STAKEMINE_ASSERT(false, "a stage acts only through its requests"); }
 
-  engine::Context& proper_;
+  engine::Context& engine_;
   VirtualTime time_{};
 };
 
 Conversation& AsynchronousStages::conversation_of(std::uint64_t tag) {
   if ((tag & kStageTag) == kRatingTag) return ratings_;
-  return *round_.single_messages;
+  return *round_.single_messages;  // It carries the votes.
 }
 
 bool AsynchronousStages::begin() {
-  ContextAhead ahead{parts_.post->context()};
+  ContextAhead stage_context{parts_.post->context()};
   has_voted_ = false;
-  const bool has_request = run_stages(stages_, round_, ahead);
-  advance(has_request, ahead);
-  if (ahead.is_ahead()) {
-    wake_at(ahead.now());  // Wait until the engine's time has caught up with that of the stages.
+  const bool has_request = run_stages(stages_, round_, stage_context);
+  advance(has_request, stage_context);
+  if (stage_context.is_ahead_of_engine()) {
+    wake_at(stage_context.now());  // Wait until the engine's time has caught up with that of the stages.
   } else if (is_voting_) {
     send_vote();
   }
-  return !is_voting_ && !ahead.is_ahead();
+  return !is_voting_ && !stage_context.is_ahead_of_engine();
 }
 
 bool AsynchronousStages::end_wait() {
@@ -62,18 +62,18 @@ bool AsynchronousStages::end_wait() {
   return !is_voting_;
 }
 
-void AsynchronousStages::advance(bool has_request, ContextAhead& ahead) {
+void AsynchronousStages::advance(bool has_request, ContextAhead& stage_context) {
   while (has_request) {
     const Request& request = round_.request;
     if ((request.tag & kStageTag) == kRatingTag) {
       // No round waits for ratings, so their responses are known at once.
       const engine::Responses responses = ratings_.ask(*stages_[round_.stage]);
-      has_request = continue_stages(stages_, round_, responses, ahead);
+      has_request = continue_stages(stages_, round_, responses, stage_context);
     } else if (request.targets.empty()) {
       // A request to nobody only lets time pass.
       const Duration wait = request.timeout.value_or(Duration{0});
-      ahead.go_to(later(round_.request_sent, wait));
-      has_request = continue_stages(stages_, round_, {}, ahead);
+      stage_context.go_to(later(round_.request_sent, wait));
+      has_request = continue_stages(stages_, round_, /*responses=*/{}, stage_context);
     } else {
       break;  // This is a vote, which needs real messages.
     }
@@ -88,19 +88,22 @@ void AsynchronousStages::send_vote() {
 }
 
 void AsynchronousStages::continue_after_vote() {
-  ContextAhead ahead{parts_.post->context()};
-  const bool has_request = continue_stages(stages_, round_, round_.single_messages->responses(), ahead);
-  advance(has_request, ahead);
-  if (is_voting_ && !ahead.is_ahead()) {
+  ContextAhead stage_context{parts_.post->context()};
+  const engine::Responses votes = round_.single_messages->responses();
+  const bool has_request = continue_stages(stages_, round_, votes, stage_context);
+  advance(has_request, stage_context);
+  // Send the next vote at once if the stages have taken no time. In all other cases, end_wait() goes on when the engine
+  // has reached the stages' time.
+  if (is_voting_ && !stage_context.is_ahead_of_engine()) {
     send_vote();
   } else {
-    wake_at(ahead.now());
+    wake_at(stage_context.now());
   }
 }
 
 void AsynchronousStages::wake_at(VirtualTime time) const {
   engine::Context& context = parts_.post->context();
-  context.set_timer(time - context.now(), static_cast<std::uint32_t>(MessageKind::stages_over), {});
+  context.set_timer(time - context.now(), static_cast<std::uint32_t>(MessageKind::stages_over), engine::Body{});
 }
 
 }  // namespace stakemine::protocol

@@ -29,27 +29,29 @@ class AsynchronousStages {
   AsynchronousStages(RunParts& parts, RoundPipeline& stages, RoundState& round)
       : parts_(parts), stages_(stages), round_(round), ratings_(parts, round) {}
 
-  /// Begins with the round's first stage. \return whether all have ended at once.
+  /// Runs the round's stages from the first one. \return whether all have ended at once.
   [[nodiscard]] bool begin();
-  /// \return whether the stages have ended.
+  /// Handles the timer: sends the vote that is due, if there is one. \return whether the stages have ended.
   [[nodiscard]] bool end_wait();
 
-  /// Whether the round's stages are halfway, so that their state cannot be saved.
+  /// Whether a stage needs a vote of the validators, or waits for one. The stages' state cannot be saved meanwhile.
   [[nodiscard]] bool is_voting() const { return is_voting_; }
   /// Whether the latest round had a vote.
   [[nodiscard]] bool has_voted() const { return has_voted_; }
 
-  /// \param tag of a request to validators.
+  /// Returns the handler of the rating or of the vote with this tag.
   [[nodiscard]] Conversation& conversation_of(std::uint64_t tag);
 
  private:
+  /// A context with a clock of its own. Stages that take time move that clock ahead of the engine's.
   class ContextAhead;
 
-  /// Goes on until a stage needs the validators' responses, or until the round is complete.
-  void advance(bool has_request, ContextAhead& ahead);
+  /// Runs the stages until one needs a vote, or until the round is complete. Sets `is_voting_` to say which. \param
+  /// has_request is whether the current stage has made a request, which is then `round_.request`.
+  void advance(bool has_request, ContextAhead& stage_context);
   /// Sends the round's request to the validators.
   void send_vote();
-  /// Passes their responses to the stage and goes on. It then sends the next vote if that is due, or sets the timer.
+  /// Passes the validators' responses to the current stage, and runs the stages further.
   void continue_after_vote();
   /// Sets the timer MessageKind::stages_over.
   void wake_at(VirtualTime time) const;

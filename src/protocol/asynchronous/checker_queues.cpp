@@ -23,7 +23,7 @@ std::optional<MinerIndex> CheckerQueues::draw_checker(const WorkPiece& piece, co
     if (is_eligible(miner)) return miner;
   }
 
-  // Otherwise list the eligible miners that have work, or all eligible miners if there is none.
+  // Otherwise list the eligible miners that have work. If there is none, list all eligible miners.
   std::vector<MinerIndex> candidates;
   std::ranges::copy_if(pool.working, std::back_inserter(candidates), is_eligible);
   if (candidates.empty()) {
@@ -41,6 +41,7 @@ void CheckerQueues::push(MinerIndex checker, WorkPiece piece) {
 }
 
 std::optional<WorkPiece> CheckerQueues::pop(MinerIndex checker) {
+  // The keys sort by checker and then by age. If this checker has no piece, the search finds that of a later one.
   const auto oldest = pieces_.lower_bound({checker, 0});
   if (oldest == pieces_.end()) return std::nullopt;
   const MinerIndex checker_of_oldest = oldest->first.first;

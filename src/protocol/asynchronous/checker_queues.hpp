@@ -32,7 +32,7 @@ class CheckerQueues {
 
   /// Draws one of the miners that have not had the piece, each with the same probability. Absent if there is none.
   [[nodiscard]] std::optional<MinerIndex> draw_checker(const WorkPiece& piece, const CheckerPool& pool);
-  /// Call it once after the draw. \param piece has at least one update.
+  /// Queues the piece for its checker. Call it once after each successful draw. \param piece has at least one update.
   void push(MinerIndex checker, WorkPiece piece);
   /// Removes the oldest piece that waits for this checker, if there is one. O(log n).
   [[nodiscard]] std::optional<WorkPiece> pop(MinerIndex checker);
@@ -50,7 +50,8 @@ class CheckerQueues {
   std::uint64_t seed_;
   MinerIndex miners_;
   std::map<std::pair<MinerIndex, std::uint64_t>, WorkPiece> pieces_;  // by checker and number of the draw
-  std::vector<std::uint32_t> backlogs_;                               // [miners] empty until the first copy
+  // [miners] the number of each author's updates that wait for a checker; empty until the first copy
+  std::vector<std::uint32_t> backlogs_;
   std::uint64_t draws_ = 0;
 };
 

@@ -15,6 +15,7 @@ bool copies_will_agree(const Population& population, const WorkPiece::Copy& firs
   const MinerIndex first_miner = first.ended.record.miner;
   const MinerIndex second_miner = second.ended.record.miner;
   if (population.behavior(first_miner).is_honest()) return population.behavior(second_miner).is_honest();
+  // A forged copy agrees only with itself, and with copies that are forged in the same way.
   const bool is_same_copy = &first == &second;
   return is_same_copy || forge_alike(population, first_miner, second_miner);
 }
@@ -77,20 +78,22 @@ WorkPiece OwedWork::take_from(MinerIndex miner, ShardRange shards, std::uint64_t
   constexpr std::uint64_t kPiecesNode = std::uint64_t{1} << 39U;  // No miner's own draws use this key.
   if (auto given = given_.extract(miner)) return std::move(given.mapped());
   if (!is_used()) return {.shards = shards};
+  // Draw the number by which the verification will decide about the new piece.
   KeyedRandom random{parts_.setup.seed, Purpose::allocation_order, kPiecesNode, tag};
   return {.shards = shards, .draw = random.uniform(), .asked = {miner}};
 }
 
 bool OwedWork::needs_another(const WorkPiece& piece) const {
   if (!is_used()) return false;
-  const std::size_t reassign = parts_.setup.protocol.reassign;
-  const std::size_t max_asked = std::min<std::size_t>(most_copies() + reassign, parts_.population.size());
+  const std::size_t max_retries = parts_.setup.protocol.reassign;
+  const std::size_t max_asked = std::min<std::size_t>(most_copies() + max_retries, parts_.population.size());
   if (piece.asked.size() >= max_asked) return false;
   // If no update has arrived, the piece needs a retry while one is left.
-  if (piece.copies.empty()) return piece.asked.size() <= reassign;
+  if (piece.copies.empty()) return piece.asked.size() <= max_retries;
   if (piece.copies.size() >= most_copies()) return false;
 
-  // Ask the verification. The value of a copy is the index of the first copy that agrees with it.
+  // Ask the verification whether it needs more copies. It takes equal values for equal updates, so give each copy the
+  // index of the first copy that agrees with it.
   std::vector<UpdateCopy> copies;
   for (const WorkPiece::Copy& copy : piece.copies) {
     const auto agrees = [&](const WorkPiece::Copy& other) { return copies_will_agree(parts_.population, copy, other); };
@@ -103,17 +106,17 @@ bool OwedWork::needs_another(const WorkPiece& piece) const {
 }
 
 std::optional<WorkPiece> OwedWork::pass_on(WorkPiece piece) {
-  constexpr std::size_t kMaxForEachMiner = 4;
+  constexpr std::size_t kMaxQueuedPerMiner = 4;
   if (!needs_another(piece)) return piece;
   if (piece.copies.empty()) {
-    waiting_.push_back(std::move(piece));
+    waiting_.push_back(std::move(piece));  // It needs a retry.
   } else {
-    undrawn_.push_back(std::move(piece));
+    undrawn_.push_back(std::move(piece));  // It needs a copy.
   }
   // Give up the oldest waiting piece if too many are queued. The queue would grow without end if nobody could take its
   // pieces.
   const std::size_t queued = waiting_.size() + checks_.size() + undrawn_.size();
-  if (waiting_.empty() || queued <= kMaxForEachMiner * parts_.population.size()) return std::nullopt;
+  if (waiting_.empty() || queued <= kMaxQueuedPerMiner * parts_.population.size()) return std::nullopt;
   WorkPiece oldest = std::move(waiting_.front());
   waiting_.pop_front();
   return oldest;

@@ -24,14 +24,17 @@ class OwedWork {
 
   /// Whether the config asks for copies.
   [[nodiscard]] bool has_copies() const { return most_copies() > 1; }
+  /// Whether the config asks for copies or for retries.
   [[nodiscard]] bool is_used() const { return has_copies() || parts_.setup.protocol.reassign > 0; }
   /// Gives the miner a piece, if there is one for it.
   [[nodiscard]] const WorkPiece* give_to(MinerIndex miner);
   /// The piece on which the miner works; null if that is its own work.
   [[nodiscard]] const WorkPiece* of(MinerIndex miner) const;
-  /// Takes it back. If there is none, the miner's own assignment with this tag begins a new one.
+  /// Takes back the piece on which the miner works. If it works on its own assignment, which has these shards and this
+  /// tag, returns a new piece for that.
   [[nodiscard]] WorkPiece take_from(MinerIndex miner, ShardRange shards, std::uint64_t tag);
-  /// Keeps the piece for another miner if it needs one. \return a piece that gets no further update, if there is one.
+  /// Queues the piece if a further miner must compute it. Returns a piece that gets no further update: this one if it
+  /// is finished, or an older one that is given up.
   [[nodiscard]] std::optional<WorkPiece> pass_on(WorkPiece piece);
   /// Takes back the copies that wait for a miner that cannot check now.
   void release_copies(MinerIndex checker);
@@ -57,8 +60,8 @@ class OwedWork {
 
   const RunParts& parts_;
   const RoundState& round_;
-  std::deque<WorkPiece> waiting_;  // for any miner
-  CheckerQueues checks_;
+  std::deque<WorkPiece> waiting_;          // pieces that any miner may take
+  CheckerQueues checks_;                   // pieces that wait for their drawn checker
   std::map<MinerIndex, WorkPiece> given_;  // by the miner that works on it
 
   // These two are empty between events.

@@ -9,6 +9,7 @@ namespace stakemine::protocol {
 
 // A null handle is stored as an update without values.
 void UpdateHandle::serialize(Archive& archive) {
+  // Save the handle's update if it has one. Otherwise save the empty `temporary`, or read into it.
   OrderedUpdate temporary;
   const bool saves_update = get() != nullptr && !archive.reads();
   OrderedUpdate& update = saves_update ? *get() : temporary;
@@ -23,7 +24,7 @@ void UpdateHandle::serialize(Archive& archive) {
 
 UpdateHandle PendingUpdates::order(MinerIndex miner, ShardRange shards) {
   const std::size_t size = parts_.workload.update_size();
-  if (size == 0) return {};
+  if (size == 0) return {};  // Only coordination is simulated.
   UpdateHandle update{std::make_shared<OrderedUpdate>()};
   Order next{.miner = miner, .shards = shards, .update = update};
   if (auto& privacy = parts_.differential_privacy) next.release = privacy->releases().order_update(miner);
@@ -39,7 +40,7 @@ Conversation::Computation PendingUpdates::hand_over_last() {
   auto* const model = as_model_workload(parts_.workload);
   if (model == nullptr || parts_.workload.computes_in_order()) return nullptr;
   if (snapshot_ == nullptr) snapshot_ = model->snapshot();
-  if (snapshot_ == nullptr) return nullptr;
+  if (snapshot_ == nullptr) return nullptr;  // The workload offers no snapshots.
   orders_.back().is_with_miner = true;
   const std::size_t size = parts_.workload.update_size();
   // The computation keeps its own order and snapshot, because compute_all() may drop them before it runs.
@@ -56,7 +57,8 @@ void PendingUpdates::make_release(const Order& order) const {
 
 void PendingUpdates::compute(const Order& order) const {
   Workload& workload = parts_.workload;
-  // Compute the update even if its assignment has timed out. It may still change the miner's memory.
+  // If the assignment has timed out, nobody wants the update. Compute it anyway, because that may change the state that
+  // the miner keeps.
   const std::shared_ptr<OrderedUpdate> wanted = order.update.lock();
   OrderedUpdate unwanted;
   OrderedUpdate& update = wanted != nullptr ? *wanted : unwanted;
@@ -76,7 +78,8 @@ void PendingUpdates::compute(const Order& order) const {
 
 void PendingUpdates::compute_all(const BlockRunner& runner) {
   std::ranges::stable_sort(orders_, {}, &Order::miner);
-  // Each order has a block. That of a miner's first order computes all its orders, which must follow one another.
+  // Compute the miners in parallel, but the orders of one miner in sequence. There is a parallel block for each order:
+  // the block of a miner's first order computes all of them, and its other blocks do nothing.
   run_blocks(runner, orders_.size(), [this](std::size_t block) {
     const MinerIndex miner = orders_[block].miner;
     const bool is_first_of_miner = block == 0 || orders_[block - 1].miner != miner;

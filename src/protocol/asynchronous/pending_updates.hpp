@@ -20,7 +20,7 @@ struct OrderedUpdate {
   std::optional<double> reported_samples;
 };
 
-/// Null if there is no update, or if it has no numbers.
+/// Null if there is no update, or if the workload's updates have no values because only coordination is simulated.
 struct UpdateHandle : std::shared_ptr<OrderedUpdate> {
   void serialize(Archive& archive);
 };
@@ -33,7 +33,8 @@ class PendingUpdates {
   /// Orders an update on the present model. It gets its values in compute_all(), or at once if the workload must
   /// compute in order.
   [[nodiscard]] UpdateHandle order(MinerIndex miner, ShardRange shards);
-  /// Leaves the last order to its miner's real thread. Null if the workload does not allow that.
+  /// Leaves the last order to its miner's real thread, and returns the function that computes it there. Returns null if
+  /// the workload does not allow that.
   [[nodiscard]] Conversation::Computation hand_over_last();
 
   /// Computes all that were ordered. The model may change afterwards.
@@ -44,17 +45,18 @@ class PendingUpdates {
   struct Order {
     MinerIndex miner = 0;
     ShardRange shards;
-    Round release = 0;                    // its number in a private run
+    Round release = 0;                    // under differential privacy: its number among the miner's updates
     bool is_with_miner = false;           // The miner's real thread computes it.
     std::weak_ptr<OrderedUpdate> update;  // expires if the assignment times out
   };
+  /// Under differential privacy, registers the update. Call it before the update is computed.
   void make_release(const Order& order) const;
   void compute(const Order& order) const;
 
   RunParts& parts_;
   IndexRange local_miners_;  // each rank computes the updates of its own miners
   std::vector<Order> orders_;
-  std::shared_ptr<const ModelSnapshot> snapshot_;
+  std::shared_ptr<const ModelSnapshot> snapshot_;  // of the present model; null until a real thread needs it
 };
 
 }  // namespace stakemine::protocol

@@ -16,8 +16,10 @@ namespace {
 // The request for a rating carries all that its response needs, so that a checkpoint contains that too.
 struct RatingBody {
   std::uint64_t tag = 0;
-  VirtualTime latest_arrival = kNever;  // of this message, for a response in time; kNever if that does not matter
-  std::uint32_t busy_bits = std::bit_cast<std::uint32_t>(-1.0F);  // of a float, in seconds; negative: no response
+  // If this request arrives later, a rating that was counted misses its deadline. kNever if that cannot happen.
+  VirtualTime latest_arrival = kNever;
+  // The validator's working time in seconds, as the bits of a float. It is negative if there is no response.
+  std::uint32_t busy_bits = std::bit_cast<std::uint32_t>(-1.0F);
   std::uint32_t response_bytes = 0;
 };
 
@@ -28,12 +30,15 @@ engine::Responses RatingTraffic::ask(RoundStage& stage) {
   const VirtualTime due = request.timeout ? later(round_.request_sent, *request.timeout) : kNever;
   arrivals_.assign(request.targets.size(), kNever);
   engine::Responses responses{.tag = request.tag, .arrivals = arrivals_};
+  // Predict each validator's rating, and make the real message to it.
   std::vector<Errand> errands;
   for (std::size_t target = 0; target < arrivals_.size(); ++target) {
     const engine::Body body = predict_rating(stage, target, due);
     if (arrivals_[target] != kNever) ++responses.count;
+    // The slot includes the round, because errands of earlier rounds may still be open.
+    const auto slot = static_cast<std::uint32_t>(round_.number * arrivals_.size() + target);
     errands.push_back({.target = request.targets[target],
-                       .slot = static_cast<std::uint32_t>(round_.number * arrivals_.size() + target),
+                       .slot = slot,
                        .tag = request.tag,
                        .bytes = request.bytes[target],
                        .timeout = request.timeout,
@@ -41,7 +46,8 @@ engine::Responses RatingTraffic::ask(RoundStage& stage) {
                        .body = body});
   }
   parts_.post->send(*this, errands);
-  request.travelling = engine::Travelling::none;  // serve() counts the messages, in the round in which they arrive.
+  // Keep the messages out of this round's traffic. serve() counts them, in the round in which they arrive.
+  request.travelling = engine::Travelling::none;
   return responses;
 }
 
@@ -57,9 +63,9 @@ engine::Body RatingTraffic::predict_rating(RoundStage& stage, std::size_t target
   // Let the request reach the validator, and let the validator work on it.
   const Population::LinkBytes download{.to_node = static_cast<double>(request.bytes[target])};
   const VirtualTime asked = predict_arrival(node, network::Direction::to_node, round_.request_sent, download);
-  if (asked == kNever) return engine::Body::of(body);
+  if (asked == kNever) return engine::Body::of(body);  // The request is lost.
   const std::optional<Duration> busy = stage.respond(round_, target, asked);
-  if (!busy) return engine::Body::of(body);
+  if (!busy) return engine::Body::of(body);  // The validator does not respond.
   const auto busy_s = static_cast<float>(seconds(*busy));
   body.busy_bits = std::bit_cast<std::uint32_t>(busy_s);
 
@@ -68,6 +74,7 @@ engine::Body RatingTraffic::predict_rating(RoundStage& stage, std::size_t target
   const VirtualTime arrival = predict_arrival(node, network::Direction::to_hub, later(asked, *busy), upload);
   if (arrival < due) {
     arrivals_[target] = arrival;
+    // The real request may arrive later than predicted by this slack, and the rating is still in time.
     const Duration slack = due - arrival;
     if (due != kNever) body.latest_arrival = asked + slack;
   }
@@ -85,6 +92,7 @@ std::optional<Duration> RatingTraffic::serve(const Errand& errand, VirtualTime a
   const auto body = errand.body.as<RatingBody>();
   const auto busy_s = std::bit_cast<float>(body.busy_bits);
   const bool responds = busy_s >= 0;
+  // Count the request, and the response if there is one.
   round_.record.metrics.add(kMessages, responds ? 2 : 1);
   round_.record.metrics.add(kBytes, errand.bytes + (responds ? body.response_bytes : 0));
   if (arrival > body.latest_arrival) ++parts_.tally.shortfalls().late_ratings;

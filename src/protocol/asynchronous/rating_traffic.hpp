@@ -25,6 +25,7 @@ class RatingTraffic final : public Conversation {
   [[nodiscard]] engine::Responses ask(RoundStage& stage);
 
   void on_response(const Errand& /*errand*/, Post& /*post*/, VirtualTime /*now*/) override {}
+  /// Handles a request that has really reached its validator. Returns the time until the response departs, if any.
   [[nodiscard]] std::optional<Duration> serve(const Errand& errand, VirtualTime arrival) override;
   [[nodiscard]] std::uint64_t response_bytes(const Errand& errand) const override;
 
@@ -38,7 +39,7 @@ class RatingTraffic final : public Conversation {
 
   RunParts& parts_;
   RoundState& round_;
-  std::vector<VirtualTime> arrivals_;  // [validators]
+  std::vector<VirtualTime> arrivals_;  // [validators] the predicted arrival of each rating; kNever if not in time
 };
 
 }  // namespace stakemine::protocol

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Keeps the steps of `match_speed` matched among the miners that are present in an asynchronous run. An assignment
-/// keeps its steps, so a miner gets its new number with its next one.
+/// With `match_speed`, each miner gets a number of local training steps that suits its speed. This class keeps these
+/// numbers matched among the miners that are present in an asynchronous run. An assignment keeps its steps, so a miner
+/// gets its new number with its next one.
 #pragma once
 
 #include "protocol/run_parts.hpp"
@@ -18,7 +19,8 @@ class StepMatching {
 
   /// Begins the workload's only round, also after a checkpoint was read. \param first the plan with all miners.
   void begin(const WorkPlan& first) const {
-    parts_.workload.begin_round(1, compared(first, parts_.population.refused));
+    constexpr Round kOnlyRound = 1;
+    parts_.workload.begin_round(kOnlyRound, plan_to_compare(first, parts_.population.refused));
     // Restore the steps that miners have been given since the first plan.
     for (MinerIndex miner = 0; miner < given_.size(); ++miner)
       if (given_[miner] > 0) parts_.workload.set_steps(miner, given_[miner]);
@@ -27,6 +29,7 @@ class StepMatching {
   /// Matches the steps again if miners have left or come back since the last plan.
   void follow(const WorkPlan& plan, VirtualTime now) {
     if (!parts_.workload.matches_speeds() || !parts_.presence.miners_can_leave()) return;
+    // Mark the miners that were never admitted, and those that have left.
     std::vector<std::uint8_t> absent = parts_.population.refused;
     absent.resize(parts_.population.size());
     if (absent_.empty()) absent_ = absent;  // The first plan lacks only the refused miners.
@@ -34,10 +37,11 @@ class StepMatching {
       if (parts_.presence.has_left(miner, now)) absent[miner] = 1;
     if (absent == absent_) return;
     absent_ = std::move(absent);
-    matched_ = parts_.workload.matched_steps(compared(plan, absent_));
+    matched_ = parts_.workload.matched_steps(plan_to_compare(plan, absent_));
     given_.resize(matched_.size());
   }
 
+  /// Whether the miner has not been given its matched number of steps yet.
   [[nodiscard]] bool is_outdated(MinerIndex miner) const { return !given_.empty() && given_[miner] != matched_[miner]; }
   /// Gives the miner its matched number of steps.
   void update(MinerIndex miner) {
@@ -47,9 +51,9 @@ class StepMatching {
   void serialize(Archive& archive) { archive(absent_, matched_, given_); }
 
  private:
-  // Returns a plan with the miners whose speeds are compared. Clients take turns, so it has all of them that are
-  // present, and not only those of one plan.
-  [[nodiscard]] WorkPlan compared(const WorkPlan& plan, std::span<const std::uint8_t> absent) const {
+  // Returns a plan with the miners whose speeds are compared. Usually that is `plan`. If miners hold the data and only
+  // some of these clients work at a time, it has all clients that are present.
+  [[nodiscard]] WorkPlan plan_to_compare(const WorkPlan& plan, std::span<const std::uint8_t> absent) const {
     const std::span<const ShardRange> owned = parts_.workload.shards_of_miners();
     const auto clients = parts_.workload.clients();
     const bool clients_take_turns = !owned.empty() && clients && clients->among(owned.size()) < owned.size();
@@ -58,7 +62,7 @@ class StepMatching {
     for (MinerIndex miner = 0; miner < owned.size(); ++miner) {
       if (owned[miner].count == 0) continue;
       const bool is_present = absent.empty() || absent[miner] == 0;
-      if (is_present) all.add(miner, owned[miner], 1);
+      if (is_present) all.add(miner, owned[miner], /*aggregation_weight=*/1);
     }
     return all;
   }

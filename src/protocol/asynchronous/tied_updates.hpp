@@ -22,6 +22,7 @@ namespace stakemine::protocol {
 inline void draw_place_of_last(std::deque<engine::Message>& inbox, std::uint64_t seed) {
   constexpr std::uint64_t kTiesNode = std::uint64_t{1} << 38U;  // No miner's own draws use this key.
   engine::Message& last = inbox.back();
+  // Find the tied updates at the end of the inbox. A message with another origin than the last update is a timer.
   const auto precedes_ties = [&](const engine::Message& message) {
     return message.time < last.time || message.origin != last.origin;
   };

@@ -18,10 +18,10 @@ struct WorkPiece {
     void serialize(Archive& archive) { archive(ended, update); }
   };
   ShardRange shards{};
-  std::uint64_t finished_rounds = 0;  ///< when the first of the updates was ordered
-  double draw = 0;                    ///< for the verification
-  std::vector<Copy> copies{};
-  std::vector<MinerIndex> asked{};
+  std::uint64_t finished_rounds = 0;  ///< the number of finished rounds when the first of the updates was ordered
+  double draw = 0;                    ///< a random number in [0, 1) for the verification's decisions
+  std::vector<Copy> copies{};         ///< the updates that have arrived; the first is the original
+  std::vector<MinerIndex> asked{};    ///< the miners that were given the piece
 
   /// The miner whose update is checked. Requires an update.
   [[nodiscard]] MinerIndex author() const { return copies.front().ended.record.miner; }

@@ -37,7 +37,8 @@ void WorkTurns::begin(const WorkPlan& plan, Round draw) {
 
 void WorkTurns::line_up(Round draw) {
   constexpr double kOneShard = 1 - 1e-9;  // It allows for rounding errors.
-  const auto changed = parts_.presence.changed_weights();
+  // Find the weight that is worth one shard. Drawn clients are never steady, so they do not need it.
+  const auto changed = parts_.presence.changed_weights();  // empty if the assigner's weights apply
   const auto weights = changed.empty() ? parts_.assigner.weights() : changed;
   double total_weight = 0;
   if (!draws_clients_)

@@ -22,9 +22,10 @@ class WorkTurns {
   /// Replaces the previous plan, and finds the miners that take turns.
   /// \param plan has each miner at most once, ascending. \param draw its number.
   void begin(const WorkPlan& plan, Round draw);
-  /// Whether it has given as many assignments as it has miners, so that another one should be drawn.
+  /// Whether the plan has given as many assignments as it has miners, so that another one should be drawn.
   [[nodiscard]] bool is_used_up() const { return are_drawn_ && given_ >= planned_.size() && !planned_.empty(); }
-  /// Returns whether `reallocate_after` allows the next plan now. If not, this one is outdated from here on.
+  /// Returns whether the next plan may be made now: the share `reallocate_after` of this plan's assignments must have
+  /// ended. If not, this plan is outdated from here on.
   [[nodiscard]] bool ask_for_plan();
   [[nodiscard]] bool is_outdated() const { return is_outdated_; }
   [[nodiscard]] bool is_planned(MinerIndex miner) const { return entries_[miner].standing != Standing::unplanned; }
@@ -52,7 +53,8 @@ class WorkTurns {
   }
 
  private:
-  // It is so wide that an entry has no padding, and all can be saved in one piece.
+  // A miner that takes turns is `waiting` before its turn in this plan, and `served` from then on.
+  // The type is so wide that an entry has no padding, and all entries can be saved in one piece.
   enum class Standing : std::uint64_t { unplanned, steady, waiting, served };
   struct Entry {
     ShardRange shards{};
@@ -63,8 +65,8 @@ class WorkTurns {
   void line_up(Round draw);
 
   const RunParts& parts_;
-  bool draws_clients_;
-  bool are_drawn_;  // whether plans differ by chance, and not only by stakes and absences
+  bool draws_clients_;  // whether only a random sample of the miners (clients) works in each plan
+  bool are_drawn_;      // whether plans differ by chance, and not only by stakes and absences
   std::vector<MinerIndex> planned_;
   std::vector<Entry> entries_;    // [miners]
   std::vector<MinerIndex> line_;  // the last one is next
