@@ -22,7 +22,7 @@ struct AssignmentSteps {
   const bool is_missing = record.arrived == kNever;
   VirtualTime failed = record.ended;
   if (is_missing && record.outcome == WorkOutcome::down && outages != nullptr) {
-    outages->forget_before(record.miner, record.sent);
+    outages->forget_before(record.miner, record.sent);  // This only speeds up the search.
     failed = std::min(failed, outages->fails_at(record.miner, record.sent));
   }
   if (is_missing && record.outcome == WorkOutcome::lost) {

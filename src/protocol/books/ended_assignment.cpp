@@ -20,10 +20,12 @@ void EndedAssignment::enter(WorkBook& book, RoundState& round, std::span<const S
 
 EndedAssignment AssignmentJudge::decide(const OpenAssignment& open, Wait wait, const UsualWork& usual) const {
   wait.times = open.times;
-  // For a miner that may be late, compute how long it would have needed alone, which may excuse it. This is impossible
-  // if no request travels, because a miner may then begin before it is asked.
+  // A missing response may be late if that is its outcome without any fault (`otherwise`), or if an aggregator had a
+  // time limit of its own.
   const bool is_missing = wait.arrived == kNever;
   const bool may_be_late = is_missing && (wait.otherwise == WorkOutcome::late || messages_.pass_aggregators);
+  // Compute how long the miner would have needed alone, which may excuse it. This is impossible if no request travels,
+  // because a miner may then begin before it is asked.
   if (may_be_late && engine::requests_travel(messages_.travelling)) wait.alone = times_alone(wait.node, usual);
   const AssignmentRecord record = miners_.faults.judge(wait);
   return {record, open.effort, miners_.faults.share_done(record, open.effort.compute_s)};
@@ -35,6 +37,7 @@ TimesAlone AssignmentJudge::times_alone(MinerIndex miner, const UsualWork& usual
     const double link_s = own_link_s(miners_.population, usual.tcp.value_or(messages_.tcp), miner, bytes);
     return duration_from_seconds(miners_.population.latency_s[miner] + link_s);
   };
+  // Find the size and the work of the usual assignment. An assignment without shards has only the model.
   const auto whole_model_bytes = static_cast<double>(workload.assignment_bytes({}));
   const double model_bytes = usual.model_bytes ? static_cast<double>(*usual.model_bytes) : whole_model_bytes;
   const double shard_bytes = static_cast<double>(bytes_at_mean_length(workload, usual.shards)) - whole_model_bytes;

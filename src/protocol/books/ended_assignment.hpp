@@ -39,7 +39,7 @@ struct UsualWork {
 struct EndedAssignment {
   AssignmentRecord record;
   Effort effort;
-  double share_done = 0;
+  double share_done = 0;  ///< the share of the effort that the miner has spent
 
   /// Enters the computing time once, and one record for each range of shards.
   void enter(WorkBook& book, RoundState& round, std::span<const ShardRange> ranges) const;
@@ -53,8 +53,8 @@ class AssignmentJudge {
   struct Messages {
     engine::Travelling travelling = engine::Travelling::both;
     network::TcpConnections tcp{};
-    bool pass_aggregators = false;
-    bool are_receipts = false;  ///< as ProtocolConfig::accumulate
+    bool pass_aggregators = false;  ///< whether they go through a tree of aggregators
+    bool are_receipts = false;      ///< whether responses are receipts instead of updates (ProtocolConfig::accumulate)
   };
   /// \param miners must outlive this.
   AssignmentJudge(const MinerParts& miners, const Messages& messages) : miners_(miners), messages_(messages) {}

@@ -22,12 +22,13 @@ class HeldResults {
   HeldResults(MinerIndex miners, const NodeFaults& faults, const Workload& workload)
       : faults_(faults), workload_(workload), model_until_(miners) {}
 
+  /// Records that the miner has the model from `since` until it next crashes or leaves.
   void give_model(MinerIndex miner, VirtualTime since) { model_until_[miner] = faults_.fails_at(miner, since); }
   [[nodiscard]] bool has_model(MinerIndex miner, VirtualTime now) const { return now < model_until_[miner]; }
   /// Returns when a crash or a leave destroys the miner's latest model and results.
   [[nodiscard]] VirtualTime kept_until(MinerIndex miner) const { return model_until_[miner]; }
 
-  /// Call it for each assignment that has ended.
+  /// Records the model and the results that the miner holds after this assignment. Call it for each that has ended.
   void add(const EndedAssignment& ended, std::span<const ShardRange> ranges);
   /// Returns the results that their miners no longer have.
   [[nodiscard]] std::set<Key> destroyed_by(VirtualTime now) const;

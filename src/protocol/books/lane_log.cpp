@@ -17,6 +17,7 @@ LaneLog::LaneLog(MinerIndex miners, std::vector<MinerIndex> watched, std::size_t
 void LaneLog::note_awaited(MinerIndex miner) {
   awaited_.push_back(miner);
   if (watch_[miner] != Watch::none) return;
+  // If no record has been dropped yet, the log still has all earlier ones of this miner.
   watch_[miner] = has_dropped_ ? Watch::rest_of_round : Watch::whole_round;
   watched_.push_back(miner);
 }
@@ -68,6 +69,7 @@ void LaneLog::begin_generation() {
 }
 
 void LaneLog::revise(MinerIndex miner, ShardRange shards, const WorkBook::Revision& revision) {
+  // Keep the revision only if the log may hold a record of this miner.
   if (has_unwatched_ || watch_[miner] != Watch::none) revisions_.push_back({miner, shards, revision});
 }
 

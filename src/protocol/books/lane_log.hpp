@@ -59,7 +59,9 @@ class LaneLog {
   void clear();
 
  private:
-  static constexpr std::size_t kGeneration = 32'768, kMaxOfWatched = 262'144;
+  static constexpr std::size_t kGeneration = 32'768;     // the largest size of `newer_` and of `older_`
+  static constexpr std::size_t kMaxOfWatched = 262'144;  // the largest size of `oldest_`
+  // The part of the round for which the log has all records of a miner.
   enum class Watch : std::uint8_t { none, rest_of_round, whole_round };
   struct Revised {
     MinerIndex miner = 0;
@@ -81,11 +83,12 @@ class LaneLog {
   std::vector<Entry> oldest_, older_, newer_;  // The oldest are only those of watched miners.
   std::vector<Revised> revisions_;
   std::vector<FailedShards::Failure> failures_;
-  std::vector<MinerIndex> awaited_, refused_;
-  bool takes_all_ = true;       // whether add() keeps the records of unwatched miners too
-  bool has_dropped_ = false;    // whether records of this round may be missing
-  bool has_unwatched_ = false;  // whether the log may hold records of unwatched miners
-  bool is_void_ = false;
+  std::vector<MinerIndex> awaited_;
+  std::vector<MinerIndex> refused_;  // the miners whose updates the aggregation has refused
+  bool takes_all_ = true;            // whether add() keeps the records of unwatched miners too
+  bool has_dropped_ = false;         // whether records of this round may be missing
+  bool has_unwatched_ = false;       // whether the log may hold records of unwatched miners
+  bool is_void_ = false;             // whether the round is lost, so that none of its work counts
 };
 
 }  // namespace stakemine::protocol

@@ -47,15 +47,16 @@ bool divides_work(const Workload& workload, const WorkPlan& plan, double work_fl
 // \param work_flop is the work of all shards.
 double largest_load_in_shards(const Population& population, const Workload& workload, const WorkPlan& plan,
                               double work_flop) {
-  // Weigh shards of data by their work, which differs because they have whole rows. Tasks without updates have no data.
-  const bool counts_rows = workload.update_size() > 0 && divides_work(workload, plan, work_flop);
+  // Decide whether to weigh the shards by their work. Shards of data differ in work, because they have whole rows. A
+  // task whose updates have no values has no data.
+  const bool weighs_by_work = workload.update_size() > 0 && divides_work(workload, plan, work_flop);
   const double mean_shard_flop = work_flop / static_cast<double>(workload.shards());
   double largest = 0;
   for (std::size_t update = 0; update < plan.size(); ++update) {
     const MinerIndex miner = plan.miner[update];
     auto shards = static_cast<double>(plan.shards[update].count);
     double relative_length = 1;
-    if (counts_rows && shards > 0)
+    if (weighs_by_work && shards > 0)
       relative_length = workload.flops(miner, plan.shards[update]) / (shards * mean_shard_flop);
     if (!population.has_plain_hosts) {
       // Round the shards up to a multiple of the cores, because a core without a shard waits for the others.
@@ -80,19 +81,22 @@ ExactShares exact_shares(const Population& population, std::span<const std::uint
     total_speed.add(speed);
     slowest = std::max(slowest, weight / speed);
   }
-  if (slowest == 0) return {};
+  if (slowest == 0) return {};  // No miner has a weight.
   return {.by_weight_s = slowest / total_weight.value(), .by_speed_s = 1 / total_speed.value()};
 }
 
 ImbalanceTimes imbalance_of(const Population& population, const Workload& workload, const WorkPlan& plan,
                             const ExactShares& shares) {
   if (unequal_work(workload) != nullptr) return imbalance_of_unequal_shards(population, workload, plan, shares);
-  const double work_flop = workload.flops(0, {.first = 0, .count = workload.shards()});
+  constexpr MinerIndex kAnyMiner = 0;
+  const double work_flop = workload.flops(kAnyMiner, {.first = 0, .count = workload.shards()});
   if (work_flop == 0) return {};
-  // Report no imbalance for a fixed number of steps. They take as long on one shard as on all, whatever the weights.
-  const bool has_fixed_steps = workload.shards() > 1 && work_flop <= workload.flops(0, {.first = 0, .count = 1});
+  // Report no imbalance if the miners train for a fixed number of steps. Then one shard is as much work as all,
+  // whatever the weights.
+  const bool has_fixed_steps =
+      workload.shards() > 1 && work_flop <= workload.flops(kAnyMiner, {.first = 0, .count = 1});
   if (has_fixed_steps) return {};
-  // Like the exact shares, this is a time per flop of the round.
+  // Find the time per flop of the round with whole shards, to compare it with the times in `shares`.
   const double by_whole_shards_s =
       largest_load_in_shards(population, workload, plan, work_flop) / static_cast<double>(workload.shards());
   return {.mismatch_s = work_flop * excess_time(shares.by_weight_s, shares.by_speed_s),

@@ -15,7 +15,8 @@
 
 namespace stakemine::protocol {
 
-/// Its unit is the work of all shards. It counts no work if they are equal.
+/// Counts work as a share of the work of all shards. It counts nothing if all shards have the same work, in which case
+/// Workload::share_of_work() is absent.
 class LostWorkTally {
  public:
   LostWorkTally() = default;
@@ -25,6 +26,7 @@ class LostWorkTally {
   /// Counts the accepted updates of a round. Those of a miner must not be merged yet.
   void accept(const WorkPlan& plan) {
     if (workload_ == nullptr) return;
+    // The aggregation can reject an update only if it has values.
     const bool may_be_rejected = workload_->update_size() > 0;
     for (std::size_t update = 0; update < plan.size(); ++update) {
       const double work = work_of(plan.shards[update]);

@@ -7,7 +7,7 @@
 namespace stakemine::protocol {
 
 void ModelHolders::begin_round(const Workload& workload) {
-  const std::uint64_t whole_bytes = workload.assignment_bytes({});
+  const std::uint64_t whole_bytes = workload.assignment_bytes({});  // Without shards, it has only the model.
   const std::uint64_t change_bytes = workload.model_change_bytes().value_or(whole_bytes);
   for (std::size_t miner = 0; miner < lacks_model_.size(); ++miner) {
     // A miner that lacks a part of the previous model needs that part too, but never more than the whole model.
@@ -20,12 +20,12 @@ void ModelHolders::begin_round(const Workload& workload) {
 }
 
 void ModelHolders::send_changes(const Workload& workload, const WorkPlan& plan, Assignments& assignments) const {
-  const std::uint64_t whole_bytes = workload.assignment_bytes({});
+  const std::uint64_t whole_bytes = workload.assignment_bytes({});  // Without shards, it has only the model.
   const std::uint64_t change_bytes = workload.model_change_bytes().value_or(whole_bytes);
   for (std::size_t i = 0; i < assignments.size(); ++i) {
     const MinerIndex miner = plan.miner[assignments.first_update_of(i)];
     const std::size_t models = assignments.models_of(i);
-    const bool has_model = left_bytes_[miner] == 0;
+    const bool has_model = left_bytes_[miner] == 0;  // An earlier assignment of this round has brought it.
     const std::uint64_t model_bytes = has_model ? change_bytes : needed_bytes_[miner];
     assignments.bytes[i] = assignments.bytes[i] - models * whole_bytes + models * model_bytes;
   }

@@ -36,7 +36,7 @@ class ModelHolders {
 
   std::vector<std::uint8_t> lacks_model_;
   std::vector<std::uint64_t> needed_bytes_;  // [miners] for the model of this round
-  std::vector<std::uint64_t> left_bytes_;    // [miners] those that have not arrived; kAll if nothing has
+  std::vector<std::uint64_t> left_bytes_;    // [miners] the needed bytes that have not arrived; kAll if nothing has
 };
 
 }  // namespace stakemine::protocol

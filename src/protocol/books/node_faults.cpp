@@ -21,6 +21,7 @@ struct MissingMessage {
 // computes. \param queue may be null.
 std::optional<MissingMessage> missing_message(const Wait& wait, const AssignmentRecord& record,
                                               const QueueTimes* queue) {
+  // The missing message is the request if the node has not begun, and otherwise the response.
   const bool is_request = record.began == kNever;
   const Duration queued = queue != nullptr ? queue->delay(wait.node, wait.tag) : Duration{0};
   const VirtualTime departure = is_request ? wait.sent + queued : std::max(wait.sent, record.done);
@@ -36,12 +37,13 @@ std::optional<MissingMessage> missing_message(const Wait& wait, const Assignment
 WorkTimes NodeFaults::work_with_outages(std::uint32_t node, VirtualTime sent, VirtualTime arrival,
                                         Duration takes) const {
   if (is_in_tree(node)) sent = tree_->sent_to(node);  // In a tree, the miner's aggregator sends the request.
-  nodes_->forget_before(node, sent);
+  nodes_->forget_before(node, sent);                  // This only speeds up the searches below.
   const VirtualTime fails = nodes_->fails_at(node, sent);
-  const VirtualTime began = nodes_->after_pauses(node, arrival, {});
-  if (fails <= began) return {};
+  const VirtualTime began = nodes_->after_pauses(node, arrival, /*takes=*/{});
+  if (fails <= began) return {};  // The node never begins.
   const VirtualTime done = nodes_->after_pauses(node, began, takes);
   const bool was_paused = done > later(arrival, takes);
+  // Note which of the config's churn entries have caused the pause.
   if (was_paused) nodes_->note_strikes(node, network::WhenDown::pause, {arrival, done});
   return {began, fails < done ? kNever : done};
 }
@@ -53,6 +55,7 @@ bool NodeFaults::is_in_tree(std::uint32_t node) const {
 bool NodeFaults::is_cut_during(std::uint32_t node, const network::Outage& period) const {
   if (messages_ == nullptr) return false;
   network::MessageHop hop = messages_->hop_of(node);
+  // In a tree, the other end of the hop is in the region of the miner's aggregator.
   if (is_in_tree(node)) hop.other = {.place = tree_->shape().region_of(tree_->parent_of_miner(node))};
   return messages_->first_lasting_cut(hop, period).time != kNever;
 }
@@ -64,11 +67,13 @@ AssignmentRecord NodeFaults::judge(const Wait& wait) const {
 
 AssignmentRecord NodeFaults::judge_in_tree(Wait wait) const {
   using Fate = network::TreePassage::Fate;
+  // The passage says what became of the miner's messages in the tree.
   const network::TreePassage passage = tree_->passage_of(wait.node);
   const VirtualTime sent = wait.sent;
-  const VirtualTime passed_on = tree_->sent_to(wait.node);
+  const VirtualTime passed_on = tree_->sent_to(wait.node);  // when the miner's aggregator sent the request
+  // An update is `held_up` if it depended on the aggregators alone whether it was in time.
   const bool finds_no_leader = passage.fate == Fate::held_up && leader_fails_ <= wait.ended;
-  const bool was_asked = passed_on <= passage.stopped;
+  const bool was_asked = passed_on <= passage.stopped;  // `stopped` is when the aggregator ended its wait.
 
   // Turn the coordinator's wait into the wait of the miner's aggregator, and judge that.
   if (was_asked) {
@@ -77,7 +82,7 @@ AssignmentRecord NodeFaults::judge_in_tree(Wait wait) const {
     if (wait.alone && aggregator_stopped_first) wait.alone->from = passed_on;
     wait.ended = std::min(wait.ended, passage.stopped);
   } else {
-    wait.times = {};
+    wait.times = {};  // The miner never got the request.
   }
   wait.otherwise = passage.fate == Fate::not_needed ? WorkOutcome::not_needed : WorkOutcome::late;
   wait.travelling = engine::Travelling::none;  // The tree knows which messages were lost.
@@ -109,14 +114,15 @@ AssignmentRecord NodeFaults::judge_in_tree(Wait wait) const {
 }
 
 bool NodeFaults::excuses_lateness(const Wait& wait) const {
-  // Without simulated times, only a delay in the coordinator's queue excuses the node.
+  // If the node's times alone are unknown, or nothing takes simulated time, only a delay in the coordinator's queue
+  // excuses the node.
   if (!wait.alone || !spends_time_) {
     if (queue_ == nullptr) return false;
     return queue_->explains_lateness(wait.node, wait.tag, wait.sent, wait.times.done, wait.ended);
   }
   // Follow the node's download, computing and upload as if it were alone on its link.
   const TimesAlone& alone = *wait.alone;
-  const bool applies_faults = !is_in_tree(wait.node);  // A tree has other draws for its hops.
+  const bool applies_faults = !is_in_tree(wait.node);  // A tree draws the faults of its messages itself.
   const auto arrival_of = [&](network::Direction direction, VirtualTime departure, Duration takes) {
     if (departure >= wait.ended) return kNever;
     if (!applies_faults) return later(departure, takes);
@@ -152,8 +158,9 @@ AssignmentRecord NodeFaults::judge_own_hop(const Wait& wait) const {
   if (record.done > wait.ended) record.done = kNever;
   if (nodes_ != nullptr) nodes_->forget_before(wait.node, record.sent);
   const VirtualTime fails = fails_at(wait.node, record.sent);
-  const bool has_node_failed = fails < wait.ended || fails == record.sent;
+  const bool has_node_failed = fails < wait.ended || fails == record.sent;  // The wait may have the length 0.
   if (has_node_failed) {
+    // Note which of the config's churn entries have caused the failure.
     nodes_->note_strikes(wait.node, network::WhenDown::crash, {record.sent, wait.ended});
     record.outcome = WorkOutcome::down;
     record.is_missed = true;
@@ -164,6 +171,7 @@ AssignmentRecord NodeFaults::judge_own_hop(const Wait& wait) const {
     record.is_missed = false;
     return record;
   }
+  // Neither the node nor the leader has failed. Blame the node if its response was needed, unless it has an excuse.
   record.outcome = wait.otherwise;
   record.is_missed = record.outcome != WorkOutcome::not_needed;
   if (record.outcome == WorkOutcome::late && excuses_lateness(wait)) record.is_missed = false;
@@ -190,6 +198,7 @@ void NodeFaults::apply_message_faults(const Wait& wait, AssignmentRecord& record
 double NodeFaults::share_done(const AssignmentRecord& record, double takes_s) const {
   if (record.done != kNever) return 1;
   if (record.began == kNever || takes_s == 0) return 0;
+  // The miner has worked until the wait ended or it failed, except during its pauses.
   const VirtualTime stopped = std::min(record.ended, fails_at(record.miner, record.began));
   Duration worked = stopped - record.began;
   if (nodes_ != nullptr) worked -= nodes_->time_down(record.miner, network::WhenDown::pause, {record.began, stopped});

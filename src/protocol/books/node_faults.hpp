@@ -35,7 +35,8 @@ struct Wait {
   std::uint64_t tag = 0;
   VirtualTime sent{};
   WorkTimes times{};
-  VirtualTime arrived = kNever, ended{};
+  VirtualTime arrived = kNever;               ///< when the response arrived; kNever if it is missing
+  VirtualTime ended{};                        ///< when the wait ended
   WorkOutcome otherwise = WorkOutcome::late;  ///< the outcome of a missing response, if nothing has failed
   engine::Travelling travelling = engine::Travelling::both;
   /// These times decide whether lateness is the node's fault. Without them, only the coordinator's queue excuses it.
@@ -72,6 +73,7 @@ class NodeFaults {
     if (nodes_ == nullptr) return {arrival, later(arrival, takes)};
     return work_with_outages(node, sent, arrival, takes);
   }
+  /// Returns when the node next crashes or leaves, at or after `from`, or kNever.
   [[nodiscard]] VirtualTime fails_at(std::uint32_t node, VirtualTime from) const {
     return nodes_ == nullptr ? kNever : nodes_->fails_at(node, from);
   }
@@ -83,7 +85,8 @@ class NodeFaults {
   [[nodiscard]] bool spends_time() const { return spends_time_; }
 
   // The following functions are for the coordinator's thread.
-  /// Decides the outcome of a request, and whether the node is to blame. The caller fills in the record's shards.
+  /// Decides the outcome of a request, and whether the node is to blame, which sets the record's `is_missed`. The
+  /// caller fills in the record's shards.
   [[nodiscard]] AssignmentRecord judge(const Wait& wait) const;
   /// Returns the share of the computation that the miner has done. \param takes_s is the time for all of it.
   [[nodiscard]] double share_done(const AssignmentRecord& record, double takes_s) const;
@@ -112,12 +115,12 @@ class NodeFaults {
   [[nodiscard]] WorkTimes work_with_outages(std::uint32_t node, VirtualTime sent, VirtualTime arrival,
                                             Duration takes) const;
 
-  network::Availability* nodes_;
-  network::MessageFaults* messages_;
+  network::Availability* nodes_;      // the nodes' crashes, leaves and pauses; null if there are none
+  network::MessageFaults* messages_;  // lost messages and cut links; null if there are none
   bool spends_time_;
-  const network::TreeNetwork* tree_ = nullptr;
+  const network::TreeNetwork* tree_ = nullptr;  // null without aggregators
   VirtualTime leader_fails_ = kNever;
-  const QueueTimes* queue_ = nullptr;
+  const QueueTimes* queue_ = nullptr;  // the delays in the coordinator's queue; may be null
 };
 
 /// What RoundStage::respond returns for work with these times.

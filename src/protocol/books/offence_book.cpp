@@ -27,13 +27,15 @@ OffenceBook::OffenceBook(RunParts& parts)
   // is dated to the round in which it is judged.
   const bool date_matters = penalties_.punishes_downtime() && parts.payroll.setup().has_withdrawals();
   if (date_matters && !parts.setup.protocol.is_asynchronous()) first_miss_.resize(parts.population.size());
+  // The holders of stake are the miners and the validators.
   if (penalties_.punishes_missed_votes()) votes_.resize(parts.payroll.holders() - parts.population.size());
 }
 
 OffenceBook::Judged OffenceBook::judge(const RoundState& round) {
   Judged judged;
-  // Scale each penalty by the share of its offence. Jail and a correlated penalty cannot be applied in part, so with
-  // them a draw decides on the whole penalty instead.
+  // Find the penalties for the round's offences. An offence may concern only a `share` of a miner's checked shards, and
+  // its penalty is then scaled by that share. Jail and a correlated penalty cannot be scaled. With them, the whole
+  // penalty applies if the offence `is_drawn`, which has the probability `share`.
   const bool is_divisible = penalties_.jail_rounds == 0 && penalties_.correlated.correlation == 0;
   for (const RoundOffence& offence : round.offences) {
     if (offence.is_drawn) judged.offenders.push_back(offence.holder);
@@ -42,6 +44,7 @@ OffenceBook::Judged OffenceBook::judge(const RoundState& round) {
     judged.slashed.push_back(with_penalty(offence, round.number));
     if (is_divisible) judged.slashed.back().fraction *= offence.share;
   }
+  // With pieces, a miner may have several offences in a round, but it is slashed only once.
   if (parts_.setup.protocol.pieces) keep_worst_of_each_miner(judged.slashed, parts_.population.size());
   std::ranges::stable_sort(judged.slashed, {}, &incentive::Offence::kind);
   count_misses(round);
@@ -66,11 +69,13 @@ incentive::Offence OffenceBook::with_penalty(const RoundOffence& offence, Round 
 }
 
 void OffenceBook::count_misses(const RoundState& round) {
+  // A miner misses a round if fewer of its shards are accepted than were allocated to it.
   for (MinerIndex miner = 0; miner < first_miss_.size(); ++miner) {
     if (first_miss_[miner] != 0) continue;
     const bool has_missed = round.accepted_work[miner] < parts_.assigner.shards()[miner];
     if (has_missed) first_miss_[miner] = round.number;
   }
+  // Count the votes. The validators' stakes follow those of the miners.
   const auto validator_stakes = parts_.payroll.effective_stakes().subspan(parts_.population.size());
   for (std::uint32_t validator = 0; validator < votes_.size(); ++validator) {
     if (validator_stakes[validator] == 0) continue;  // It has no vote.
@@ -85,8 +90,8 @@ void OffenceBook::count_misses(const RoundState& round) {
 
 void OffenceBook::judge_downtime(Round round, Judged& judged) {
   if (!parts_.downtime) return;
-  // List the miners that are still silent as offenders, so that they lose the reward for their weight. They are slashed
-  // only when they miss a time limit.
+  // If the reward follows the weight, list the silent miners as offenders, so that they lose it. A miner is silent if
+  // it has missed its latest assignment. It is slashed only in an epoch in which it misses a time limit.
   const bool pays_for_weight = parts_.payroll.setup().rule->reads() == incentive::Evidence::weight;
   if (pays_for_weight) {
     for (const MinerIndex miner : parts_.downtime->still_silent()) judged.offenders.push_back(miner);
@@ -110,8 +115,8 @@ void OffenceBook::judge_votes(Judged& judged) {
     votes_[validator] = {};  // The next epoch begins.
     if (votes.missed == 0) continue;
     const double missed_share = static_cast<double>(votes.missed) / static_cast<double>(votes.due);
-    if (missed_share <= penalties_.missed_share) continue;
-    const std::uint32_t holder = parts_.population.size() + validator;
+    if (missed_share <= penalties_.missed_share) continue;              // It has missed no more than is tolerated.
+    const std::uint32_t holder = parts_.population.size() + validator;  // Its account follows those of the miners.
     judged.offenders.push_back(holder);
     judged.slashed.push_back({holder, penalties_.missed_votes, incentive::OffenceKind::missed_votes, votes.first_miss});
   }

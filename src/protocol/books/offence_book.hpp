@@ -31,6 +31,7 @@ class OffenceBook {
     Round first_miss = 0;
     void serialize(Archive& archive) { archive(due, missed, first_miss); }
   };
+  /// Returns the offence with the share of the stake that the config slashes for its kind.
   [[nodiscard]] incentive::Offence with_penalty(const RoundOffence& offence, Round round) const;
   /// Notes the round of each miner's first miss in the epoch, and counts the due and the missed votes of each
   /// validator.
@@ -41,8 +42,10 @@ class OffenceBook {
 
   RunParts& parts_;
   incentive::SlashingConfig penalties_;
-  std::vector<Round> first_miss_;  // [miners] in this epoch, or 0; empty unless withdrawals make it matter
-  std::vector<Votes> votes_;       // [validators] in this epoch; empty unless missed votes are slashed
+  // [miners] the round of the first miss in this epoch, or 0. It is empty unless stake can be withdrawn, because the
+  // date only decides which withdrawn stake is slashed.
+  std::vector<Round> first_miss_;
+  std::vector<Votes> votes_;  // [validators] in this epoch; empty unless missed votes are slashed
 };
 
 }  // namespace stakemine::protocol

@@ -36,7 +36,7 @@ struct WorkRequest : Request {
   WorkBook* book = nullptr;
 
   [[nodiscard]] bool is_overdue(VirtualTime time) const { return timeout && time >= later(sent, *timeout); }
-  /// Whether the first responses end the request, as with a quorum.
+  /// Whether the first responses end the request, because they make a quorum or meet the request's `condition`.
   [[nodiscard]] bool takes_first_updates() const {
     const bool has_quorum = required > 0 && required < targets.size();
     return condition != nullptr || has_quorum;
@@ -53,7 +53,7 @@ struct WorkRequest : Request {
     if (!work.empty()) work[target] = open;
     if (messages.departs == kNever) return;
     if (!assignments.done.empty()) assignments.done[target] = messages.departs;
-    if (work.empty()) book->count_effort(miner_of(assignments.actor[target]), open.effort, 1);
+    if (work.empty()) book->count_effort(miner_of(assignments.actor[target]), open.effort, /*share_done=*/1);
   }
 };
 

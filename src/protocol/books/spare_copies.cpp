@@ -52,7 +52,8 @@ DeliveredCopies merge_copies(const RunParts& parts, const RoundState& round, std
   if (parts.setup.protocol.replication.take == Take::majority)
     keep_updates(copies.plan, copies.updates, agreeing_copies(parts, round, chosen));
   parts.aggregator.merge_miners(copies.plan, copies.updates);
-  // Move each merged range inside the data. It has the length of its parts together, and so may reach beyond the end.
+  // Move each merged range inside the data. It is as long as all of the miner's ranges together, and so may reach
+  // beyond the last shard.
   for (ShardRange& range : copies.plan.shards) {
     range.count = std::min(range.count, parts.workload.shards());
     range.first = std::min(range.first, parts.workload.shards() - range.count);
@@ -64,6 +65,7 @@ DeliveredCopies merge_copies(const RunParts& parts, const RoundState& round, std
 
 void remove_spare_copies(RunParts& parts, RoundState& round, std::span<const std::size_t> chosen) {
   note_invalid_copies(parts, round, chosen);
+  // Keep all copies aside if validators rate them, or if the reward rule reads single updates.
   const bool is_rated = parts.setup.consensus != nullptr && parts.setup.consensus->ratings();
   if (is_rated || parts.setup.payroll.rule->needs_single_updates())
     round.copies.emplace(merge_copies(parts, round, chosen));

@@ -47,7 +47,7 @@ void WorkBook::enter(RoundState& round, const AssignmentRecord& record) {
     round.accept_work(record.miner, shards);
     if (paid_lengths_) paid_lengths_->accept(record.miner, record.shards);
   } else if (!record.is_missed) {
-    excuse(record.miner);
+    excuse(record.miner);  // The work does not count, but the miner is not to blame.
   }
   if (keeps_history()) records_.push_back(record);
   if (lanes_ != nullptr) lanes_->add(round, record);
@@ -97,16 +97,19 @@ void WorkBook::revise(RoundState& round, std::size_t update, const Revision& rev
   const ShardRange shards = round.plan.shards[update];
   const bool still_counts = revision.outcome == WorkOutcome::counted;
   const bool is_rejected = revision.outcome == WorkOutcome::rejected;
+  // Move the shards to their new outcome, and take back their pay if they do not count any more.
   of_round_[WorkOutcome::counted] -= shards.count;
   of_round_[revision.outcome] += shards.count;
   if (!still_counts) {
     round.accepted_work[miner] -= shards.count;
     if (paid_lengths_) paid_lengths_->refuse(miner, shards);
   }
+  // Blame or excuse the miner.
   if (revision.is_missed && downtime_ != nullptr) downtime_->count_missed(miner, shards.count);
   const bool is_to_blame = revision.is_missed || is_rejected;
   if (!still_counts && !is_to_blame) excuse(miner);
   if (is_rejected) tell_rejection_(miner);
+  // Revise the stored records.
   if (lanes_ != nullptr) lanes_->revise(miner, shards, revision);
   if (!keeps_history()) return;
   AssignmentRecord& record = counted_record(miner, shards);
@@ -132,12 +135,14 @@ AssignmentRecord& WorkBook::counted_record(MinerIndex miner, ShardRange shards) 
 
 void WorkBook::Revision::apply_to(AssignmentRecord& record) const {
   record.outcome = outcome;
+  // Neither time may lie before the end of the work.
   record.arrived = std::max(record.done, arrived.value_or(record.arrived));
   record.ended = std::max(record.done, ended.value_or(record.ended));
 }
 
 void WorkBook::screen(const RoundState& round) {
   std::vector<MinerIndex> refused;
+  // Reject all accepted work of each such miner. Its updates have been merged into one.
   for (const std::size_t update : round.aggregate.rejected) {
     const MinerIndex miner = round.plan.miner[update];
     refused.push_back(miner);
@@ -156,7 +161,7 @@ void WorkBook::screen(const RoundState& round) {
 }
 
 void WorkBook::lose_round(RoundState& round) {
-  screen(round);
+  screen(round);  // Refused work counts as rejected, and not as lost.
   useful_.discard_round();
   lost_work_.discard_round();
   if (lanes_ != nullptr) lanes_->lose_round();

@@ -59,7 +59,8 @@ class WorkBook {
   [[nodiscard]] LostWorkTally& lost_work() { return lost_work_; }
   /// Enters an assignment that has ended.
   void enter(RoundState& round, const AssignmentRecord& record);
-  /// Enters a request for a miner's sum. It has no shards, and so changes no figure.
+  /// Enters a request for the sum of a miner's results (/protocol/accumulate). It has no shards, and so changes no
+  /// figure.
   void enter_sum(const RoundState& round, const AssignmentRecord& record);
   /// Passes a sum to the lanes and the trace, but not to the history. A ring calls it, since nobody requests its sums.
   void draw_sum(const RoundState& round, const AssignmentRecord& record);
@@ -114,6 +115,7 @@ class WorkBook {
   void report(RunOutcome& outcome) const;
 
  private:
+  /// Marks the miner for is_excused(), until the round is closed.
   void excuse(MinerIndex miner);
   /// Returns the miner's first counted record with these shards in this round. There must be one.
   [[nodiscard]] AssignmentRecord& counted_record(MinerIndex miner, ShardRange shards);
@@ -128,18 +130,20 @@ class WorkBook {
   std::optional<std::uint64_t> wraps_at_;
   std::vector<std::uint64_t> results_;           // [miners] assignments that each has computed to their end
   std::vector<double> compute_s_, shards_done_;  // [miners]
-  std::vector<double> idle_cores_s_;             // as in RunOutcome
+  std::vector<double> idle_cores_s_;             // [miners] computing time × share of idle cores; may be empty
   double destroyed_s_ = 0;
-  OutcomeShards of_run_;
+  OutcomeShards of_run_;  // the number of shards with each outcome, over the closed rounds
   UsefulTally useful_;
   LostWorkTally lost_work_;
 
   // These members describe the current round.
-  OutcomeShards of_round_;
+  OutcomeShards of_round_;                   // the number of shards with each outcome
   std::optional<PaidLengths> paid_lengths_;  // absent if all shards have the same work
   std::vector<std::uint8_t> excused_;        // [miners], or empty if none ever was
   std::vector<MinerIndex> excused_miners_;
-  std::vector<AssignmentRecord> records_, requested_sums_, observed_sums_;
+  std::vector<AssignmentRecord> records_;
+  std::vector<AssignmentRecord> requested_sums_;                               // for the history
+  std::vector<AssignmentRecord> observed_sums_;                                // for the observers
   std::multimap<std::pair<MinerIndex, std::uint64_t>, std::size_t> by_range_;  // records by miner and first shard
   std::size_t indexed_ = 0;                                                    // `by_range_` covers so many records
 };

@@ -39,13 +39,13 @@ void WorkTally::count_accepted(const RoundState& round) {
   const Population& population = miners_.population;
   const Workload& workload = miners_.workload;
   UsefulTally& useful = book_.useful();
-  const bool may_be_rejected = workload.update_size() > 0;
+  const bool may_be_rejected = workload.update_size() > 0;  // The aggregation examines only updates with values.
   const auto is_finite = [](double number) { return std::isfinite(number); };
   const auto is_invalid = [&](std::size_t update) {
     return round.updates.is_stored() && !std::ranges::all_of(round.updates.row(update), is_finite);
   };
-  // Look up the behaviour only when the group changes. The first value of `group` is no group's index.
-  std::size_t group = population.groups.size();
+  // Count the updates one by one. To save time, look up `is_honest` only when the miner's group differs from the last.
+  std::size_t group = population.groups.size();  // no group yet
   bool is_honest = true;
   for (std::size_t update = 0; update < round.plan.size(); ++update) {
     const MinerIndex miner = round.plan.miner[update];
@@ -59,9 +59,10 @@ void WorkTally::count_accepted(const RoundState& round) {
                                  .flop = share * workload.flops(miner, round.plan.shards[update])};
     accepted_flops_[miner] += done.flop;
     useful.add_open(done.flop);
-    // Do not count a forged update as useful. A miner that only saves work sends what it has computed, but all other
-    // dishonest miners forge their updates.
-    const bool is_forged = !is_honest && share == 1 && !round.is_paused_attacker(miner);
+    // Do not count a forged update as useful. A dishonest miner forges its update, unless it only saves work or pauses
+    // its attack.
+    const bool saves_work = share != 1;
+    const bool is_forged = !is_honest && !saves_work && !round.is_paused_attacker(miner);
     if (is_forged) continue;
     if (may_be_rejected) {
       useful.add_unless_rejected(miner, done);

@@ -27,8 +27,10 @@ class WorkTally {
   [[nodiscard]] Shortfalls& shortfalls() { return shortfalls_; }
   /// Counts these shards as assigned to the miner.
   void count_assigned(MinerIndex miner, std::uint64_t shards) { shards_assigned_[miner] += shards; }
-  /// These two count retries and copies that are too large for their miner: one that has ended a wait, and a late one.
+  /// Call it for a retry or a copy whose arrival has ended a wait. Counts it if it has more than twice the miner's
+  /// share.
   void count_awaited_extra(MinerIndex miner, std::uint64_t shards);
+  /// Call it for a retry or a copy that was late. Counts it if it has more than the miner's share.
   void count_late_extra(MinerIndex miner, std::uint64_t shards);
   /// Counts the work that was done for the round's accepted updates. Call it before the updates of a miner are merged;
   /// further calls in the same round do nothing.
