@@ -52,8 +52,8 @@ class BalancedDraw {
   struct Search {
     double shards = 0;  // of the copy
     std::span<const std::uint32_t> excluded;
-    std::optional<std::uint32_t> best{};
-    double least = HUGE_VAL;  // shards per stake, with the copy
+    std::optional<std::uint32_t> best{};  // the least loaded miner so far
+    double least = HUGE_VAL;              // its shards per stake, with the copy
   };
 
   /// Returns the group for a miner that has a load, and room for this many further shards.
@@ -76,7 +76,7 @@ class BalancedDraw {
   std::vector<double> loads_;
 
   // These members describe the current batch.
-  std::vector<std::uint64_t> sizes_;   // distinct and falling
+  std::vector<std::uint64_t> sizes_;   // the copies' numbers of shards, distinct and falling
   std::vector<std::uint32_t> loaded_;  // the miners that have a copy
   double shards_per_stake_ = 0;        // A miner's share of the batch is its stake times this.
 };
