@@ -29,13 +29,15 @@ double idle_share_of_cores(const Population& population, const Computing& work, 
                                                         VirtualTime now) const {
   const AssignedWork assigned = assignment(round, target);
 
-  const OpenAssignment open = parts_.clocks == nullptr ? work(assigned, round.number, {request.sent, now})
-                                                       : work_by_own_clock(assigned, round.number, request, now);
+  const OpenAssignment open = parts_.clocks == nullptr
+                                  ? work(assigned, round.number, {.sent = request.sent, .begins = now})
+                                  : work_by_own_clock(assigned, round.number, request, now);
   const VirtualTime departs = departure(request, open.times.done);
   request.record(round.assignments, target, open, {.arrives = now, .departs = departs});
   if (departs == kNever) return std::nullopt;
 
-  // On real threads, register a private update here. Its computation starts at once, and needs the update's noise.
+  // Under differential privacy on real threads, register the update here: its computation starts at once, and needs its
+  // noise.
   if (parts_.releases != nullptr && parts_.is_live) parts_.releases->make_update(index_);
   if (!request.may_end_early()) compute(round, updates_of(round.assignments, target));
 
@@ -74,7 +76,7 @@ OpenAssignment Miner::work_by_own_clock(const AssignedWork& assigned, Round roun
 Effort Miner::effort(const AssignedWork& assigned, Round round) const {
   const Population& population = parts_.population;
   Computing computing{.miner = index_, .round = round, .flops = assigned.flops, .shards = assigned.shards};
-  auto shards = static_cast<double>(assigned.shards);  // counted in shards with the mean amount of work
+  auto mean_shards = static_cast<double>(assigned.shards);  // the work, in multiples of the mean shard
   if (assigned.is_on_one_core) computing.shards = 1;
   const bool has_unequal_shards = parts_.unequal_work != nullptr && !assigned.ranges.empty();
   if (has_unequal_shards) {
@@ -82,20 +84,21 @@ Effort Miner::effort(const AssignedWork& assigned, Round round) const {
     const double cores = assigned.is_on_one_core ? 1 : population.groups[population.group[index_]].host.cores;
     computing.flops = work_of_busiest_core(*parts_.unequal_work, assigned.ranges, static_cast<std::uint64_t>(cores));
     computing.shards = 1;
-    shards = assigned.flops / parts_.unequal_work->mean();
+    mean_shards = assigned.flops / parts_.unequal_work->mean();
   }
   computing.flops *= assigned.share;
 
-  // A chunk on one core counts as that core's share of the machine, so no other core is idle in it.
+  // Cores may be idle only if a miner can have several; a plain host has one. A chunk on one core counts as that core's
+  // share of the machine, so no other core is idle in it.
   const bool may_idle = !population.has_plain_hosts && !assigned.is_on_one_core;
   return {.compute_s = population.compute_s(computing),
-          .shards = assigned.share * shards,
+          .shards = assigned.share * mean_shards,
           .idle_cores = may_idle ? idle_share_of_cores(population, computing, assigned.share * assigned.flops) : 0};
 }
 
 void Miner::compute(RoundState& round, IndexRange updates) const {
   for (std::size_t update = updates.begin; update < updates.end; ++update) {
-    // Register a private update. On real threads, respond() has done that already.
+    // Under differential privacy, register the update. On real threads, respond() has done that already.
     if (parts_.releases != nullptr && !parts_.is_live) parts_.releases->make_update(index_);
     round.updates.compute(update, index_, round.plan.shards[update]);
   }
@@ -109,14 +112,14 @@ VirtualTime Miner::departure(const WorkRequest& request, VirtualTime done) const
   const bool uploads_early = earliest < done;
   if (!uploads_early) return earliest;
 
-  if (request.is_overdue(done)) return kNever;
+  if (request.is_overdue(done)) return kNever;            // The work misses the deadline.
   if (done >= parts_.faults.leader_fails()) return done;  // The leader does not get the end of this update.
   if (!request.takes_first_updates()) return earliest;
 
   // The request has a quorum. Delay the departure, so that the upload does not end before the work does.
   if (!engine::responses_travel(request.travelling)) return done;
   const auto bytes = static_cast<double>(parts_.workload.update_message_bytes());
-  const double upload_s = own_link_s(parts_.population, {}, index_, {.from_node = bytes});
+  const double upload_s = own_link_s(parts_.population, /*tcp=*/{}, index_, {.from_node = bytes});
   return std::max(earliest, done - duration_from_seconds(upload_s));
 }
 

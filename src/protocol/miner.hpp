@@ -59,7 +59,8 @@ class Miner {
             .share = share,
             .ranges = {&shards, 1}};
   }
-  /// The share of its assigned work that the miner really does in this round. A lazy miner does less than all.
+  /// The share of its assigned work that the miner really does in this round. A lazy miner does less than all, unless
+  /// it pauses its attack.
   [[nodiscard]] double work_share(const RoundState& round) const {
     return round.is_paused_attacker(index_) ? 1 : parts_.population.work_share(index_);
   }

@@ -7,7 +7,8 @@
 namespace stakemine::protocol {
 namespace {
 
-// Holds the id of each metric that is also an old member. Searching for it by name would cost more than a small round.
+// Holds the id of each metric that is also an *old member*: a field of RoundRecord that code for earlier releases
+// reads. Searching for the ids by name would cost more than a small round.
 struct OldMetricIds {
 #define STAKEMINE_OLD_METRIC_ID(type, name) MetricId name{#name};
   STAKEMINE_FOR_EACH_OLD_METRIC(STAKEMINE_OLD_METRIC_ID)
@@ -74,6 +75,7 @@ void fill_old_members(RoundRecord& record) {
 // Copies the totals of the metrics into the members that code written for earlier releases reads.
 void fill_old_members(RoundTotals& totals) {
   const OldMetricIds& ids = old_metric_ids();
+  // `nonzero` is the number of rounds in which a metric was not 0.
   totals.without_update = totals.rounds() - totals[ids.updated].nonzero;
   totals.messages = totals[ids.messages].count();
   totals.bytes = totals[ids.bytes].count();
