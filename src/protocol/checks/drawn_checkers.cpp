@@ -30,10 +30,10 @@ void DrawnCheckers::set_state(std::uint32_t candidate, State state) {
   if (is_free != was_free) free_weight_ += is_free ? weight : -weight;
 }
 
-std::optional<std::uint32_t> DrawnCheckers::draw(const Pool& pool, const ShardHolders& holders, State least) {
+std::optional<std::uint32_t> DrawnCheckers::draw(const Pool& pool, const ShardHolders& holders, State min_state) {
   if (pool.total == 0) return std::nullopt;
   const auto is_eligible = [&](std::uint32_t index) {
-    return states_[index] >= least && pool.weights[index] > 0 && std::ranges::count(holders, index) == 0;
+    return states_[index] >= min_state && pool.weights[index] > 0 && std::ranges::count(holders, index) == 0;
   };
 
   // Try rejection sampling first. It nearly always finds an eligible candidate in a few draws.
@@ -83,8 +83,8 @@ std::vector<DealtCopy> DrawnCheckers::deal(std::span<const CopyToDeal> copies, A
       shuffle(std::span{turns}, random_);
       next = turns.begin();
     }
-    // A miner that already has these shards loses its turn. If it kept the turn, a miner that has computed many chunks
-    // would check most of the other miners' results.
+    // Skip the checkers that hold these shards. They lose their turn, because a miner that has computed many chunks
+    // would otherwise check most of the other miners' results.
     const auto is_no_holder = [&](std::uint32_t index) { return std::ranges::count(holders, index) == 0; };
     next = std::find_if(next, turns.end(), is_no_holder);
 
@@ -95,8 +95,9 @@ std::vector<DealtCopy> DrawnCheckers::deal(std::span<const CopyToDeal> copies, A
     } else {
       checker = draw(checkers_, holders, State::busy);
     }
-    if (!checker && among == Among::all) checker = draw(reserve_, holders, State::busy);
-    if (!checker) continue;
+    const bool may_use_reserve = among == Among::all;
+    if (!checker && may_use_reserve) checker = draw(reserve_, holders, State::busy);
+    if (!checker) continue;  // Nobody may take this copy.
     add_holder(holders, *checker);
     dealt.push_back({.copy = copy, .checker = *checker});
   }

@@ -8,8 +8,10 @@
 
 namespace stakemine::protocol {
 
-/// As in a round without chunks, the candidates to which the allocation gave no shards form the reserve. Otherwise,
-/// many idle identities could outvote the miners that work.
+/// A *checker* computes a *copy* of another miner's shards. The *holders* of these shards have been given them already.
+///
+/// The candidates to which the allocation gave no shards form the *reserve*, as in a round without chunks. They get
+/// only the copies that no regular checker may take, because many idle identities could outvote the miners that work.
 class DrawnCheckers final : public CheckerChoice {
  public:
   /// If `how` is CheckerDraw::identity, the weights must be 0 or 1, and the copies are spread evenly.
@@ -40,9 +42,9 @@ class DrawnCheckers final : public CheckerChoice {
     }
   };
 
-  /// Draws by weight a candidate that is not a holder. With `least` set to `free`, it must be free; with `busy`, it may
-  /// be busy or free.
-  [[nodiscard]] std::optional<std::uint32_t> draw(const Pool& pool, const ShardHolders& holders, State least);
+  /// Draws by weight a candidate that is not a holder. Its state must be at least `min_state`, in the order
+  /// unavailable < busy < free.
+  [[nodiscard]] std::optional<std::uint32_t> draw(const Pool& pool, const ShardHolders& holders, State min_state);
   /// Returns the checkers that take turns for this many copies, or an empty list if each copy's checker is drawn.
   [[nodiscard]] std::vector<std::uint32_t> checkers_in_turn(std::size_t copies) const;
 

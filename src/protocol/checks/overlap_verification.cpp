@@ -18,6 +18,7 @@ const config::ObjectDescription& OverlapVerification::Options::description() {
   return described;
 }
 
+// Accepts every range. This rule compares no copies; find_wrong() compares the updates with each other instead.
 Verdict OverlapVerification::do_judge(std::span<const UpdateCopy> copies, double /*draw*/) const {
   return {Verdict::Kind::accepted, copies.front().value};
 }

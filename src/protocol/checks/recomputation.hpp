@@ -27,13 +27,14 @@ namespace stakemine::protocol {
   const PopulationGroup& second = population.groups[population.group[b]];
   if (!first.forgery.is_valid) return false;
   if (first.forgery.differs_by_miner && a != b) return false;
+  // Groups with equal fingerprints send equal updates. If they have none, the names of their behaviours decide.
   if (first.forgery.fingerprint != second.forgery.fingerprint) return false;
   const bool has_fingerprint = first.forgery.fingerprint != 0;
   return has_fingerprint || first.behavior_name == second.behavior_name;
 }
 
-/// Compares the updates of a plan bit by bit. An invalid update agrees with no other. If the task's updates have no
-/// numbers, the behaviours of their miners decide.
+/// Compares the updates of a plan bit by bit. An invalid update agrees with no other. If the task's updates are empty
+/// vectors, the behaviours of their miners decide.
 class UpdateComparison {
  public:
   UpdateComparison(const RoundState& round, const Population& population) : round_(round), population_(population) {}
@@ -55,6 +56,7 @@ class UpdateComparison {
     const PopulationGroup& group = population_.groups[population_.group[plan_.miner[update]]];
     return group.forgery.is_valid;
   }
+  /// Whether the update's miner is honest, or is an attacker that behaves honestly in this round.
   [[nodiscard]] bool is_honest(std::size_t update) const {
     const MinerIndex miner = plan_.miner[update];
     return population_.behavior(miner).is_honest() || round_.is_paused_attacker(miner);
@@ -76,10 +78,13 @@ class Recomputation {
 
   /// Whether the update is correct.
   [[nodiscard]] bool confirms(std::size_t update) {
-    if (result_.empty() || !workload_.can_recompute()) return UpdateComparison{round_, population_}.is_honest(update);
-    // With error feedback, confirm an honest miner's update without computing it. Only honest miners keep a residual.
-    // An audit fetches that residual, and so would get the same update.
-    if (workload_.compute_has_effects() && population_.behavior(round_.plan.miner[update]).is_honest()) return true;
+    const bool has_numbers = !result_.empty();
+    if (!has_numbers || !workload_.can_recompute()) return UpdateComparison{round_, population_}.is_honest(update);
+    // If miners keep a state, such as the residual of error feedback, confirm an honest miner's update without
+    // computing it. An audit would fetch that residual, and so get the same update.
+    const bool miners_keep_state = workload_.compute_has_effects();
+    if (miners_keep_state && population_.behavior(round_.plan.miner[update]).is_honest()) return true;
+    // An asynchronous run has stored what honest miners would have sent.
     const bool knows_true_updates = round_.true_updates.rows > 0;
     if (knows_true_updates) return equal_bits(round_.true_updates.row(update), round_.updates.row(update));
     workload_.recompute(round_.plan.miner[update], round_.plan.shards[update], result_);

@@ -7,12 +7,13 @@
 
 namespace stakemine::protocol {
 
-// The votes are counted twice. The first count finds the suspects, which are the miners that were outvoted on most of
-// their shards. The second count omits the votes that suspects have won, so that colluders cannot clear each other.
 VoteTally::VoteTally(const RunParts& parts, const RoundState& round, std::span<const RangeToVerify> ranges)
     : seed_(parts.setup.seed), round_(round.number), votes_(parts.population.size()) {
   const UpdateComparison comparison{round, parts.population};
+  // Count all votes. This finds the suspects: the miners that were outvoted on most of their shards.
   votes_ = count(round.plan, comparison, ranges);
+  // Count again if there are suspects. count() reads them from `votes_`, and omits the votes that they have won, so
+  // that colluders cannot clear each other.
   if (std::ranges::any_of(votes_, &Votes::is_suspect)) votes_ = count(round.plan, comparison, ranges);
 }
 
@@ -28,8 +29,9 @@ std::vector<VoteTally::Votes> VoteTally::count(const WorkPlan& plan, const Updat
       return votes_[plan.miner[update]].is_suspect() && has_won(update);
     };
 
-    // A range that no vote has decided proves its losers wrong. A vote counts only if no suspect has won it.
+    // The losers are proven wrong if an audit has decided the range, or if no update was accepted.
     const bool is_proof = range.is_audited || !range.accepted;
+    // Any other range counts only if no suspect is among its winners.
     const bool counts = is_proof || std::ranges::none_of(range.updates, is_suspect_winner);
     const std::uint64_t counted_shards = counts ? plan.shards[range.updates.front()].count : 0;
 
@@ -63,7 +65,7 @@ void VoteTally::weigh(std::vector<RoundOffence>& offences) const {
   for (RoundOffence& offence : offences) {
     if (!offence.failed_check) continue;
     offence.share = share_of(offence.holder);
-    offence.is_drawn = fails(offence.holder);
+    offence.is_drawn = fails(offence.holder);  // Indivisible penalties apply only if this is true.
   }
   std::erase_if(offences, [](const RoundOffence& offence) { return offence.share == 0; });
 }

@@ -2,6 +2,7 @@
 /// With /protocol/pieces, many results of a miner are checked in each round. This class combines the outcomes of those
 /// checks into one verdict for the miner.
 ///
+/// Each update for a checked range is a *vote* of its miner. It wins if it agrees with the update that was accepted.
 /// A lost vote is no proof of cheating: colluders outvote one of a large miner's pieces in most rounds. So an offence
 /// counts by the share of the miner's checked shards that were outvoted. A threshold would make slight cheating free.
 #pragma once
