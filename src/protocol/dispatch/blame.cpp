@@ -50,13 +50,14 @@ bool Blame::is_to_blame(std::uint32_t place, Among among) const {
   const Histogram& candidates = among == Among::trusted ? trusted_ : all_;
   if (candidates.empty()) return false;
   const std::uint32_t failures_of_best = candidates.begin()->first;
+  // With integer division, this is failures >= 2 * (failures_of_best + 1).
   return records_[place].failures / 2 > failures_of_best;
 }
 
 VirtualTime Blame::rests_until(std::uint32_t place) const {
   constexpr std::uint32_t kPardonsWithoutRest = 32;
   const Record& record = records_[place];
-  if (record.pardons < kPardonsWithoutRest) return {};
+  if (record.pardons < kPardonsWithoutRest) return {};  // It need not rest.
   const Duration rest = (record.last_pardon - record.first_pardon) / kPardonsWithoutRest;
   return later(record.last_pardon, rest);
 }

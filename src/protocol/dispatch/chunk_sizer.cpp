@@ -30,8 +30,8 @@ std::uint64_t ChunkSizer::cores_of(WorkerIndex index) const {
 std::uint64_t ChunkSizer::largest_chunk() const {
   std::uint64_t min_cores = UINT32_MAX;
   for (WorkerIndex index = 0; index < workers_.size(); ++index) min_cores = std::min(min_cores, cores_of(index));
-  // Round the limit up to a multiple of the smallest number of cores. That only fills cores that would be idle.
   const std::uint64_t piece = largest_dispatched_piece(parts_, workers_);
+  // Round the piece up to a multiple of the smallest number of cores. That only fills cores that would be idle.
   const std::uint64_t shards_of_core = (piece + min_cores - 1) / min_cores;
   return shards_of_core * min_cores;
 }
@@ -42,22 +42,25 @@ std::uint64_t ChunkSizer::size_for(WorkerIndex index, WorkQueue& queue, std::uin
   const std::uint64_t fixed_size = rules_.chunk * cores;
   if (scheduler_ == nullptr) return fixed_size;
   const std::uint64_t waiting = queue.shards_to_cut(worker.place);
-  if (waiting == 0) return fixed_size;  // The worker gets a whole copy, which keeps the size of its original.
+  // With nothing to cut, the worker gets a whole copy of another chunk, and the queue ignores the size.
+  if (waiting == 0) return fixed_size;
 
   note_responsive(index, now);  // An idle worker may have left and returned unnoticed.
   const stake::FreeMiner free{
       .miner = worker.miner, .cores = cores, .waiting = waiting, .under_way = under_way, .usual = fixed_size};
-  const std::uint64_t least_usual = has_joined_[index] ? std::min(cores, waiting) : 0;
-  const std::uint64_t shards = scheduler_->chunk(free, least_usual, parts_.book.records(), now);
+  // A worker that has joined in gets at least one shard for each core, unless a user's policy decides otherwise.
+  const std::uint64_t min_shards = has_joined_[index] ? std::min(cores, waiting) : 0;
+  const std::uint64_t shards = scheduler_->chunk(free, min_shards, parts_.book.records(), now);
   if (shards == 0) parked_.push_back(index);
   const std::uint64_t limit = limits_.empty() ? largest_chunk_ : static_cast<std::uint64_t>(limits_[worker.place]);
   return std::min(shards, limit);
 }
 
-// A small miner is parked because larger ones should finish first. If they are slow, no deadline ends that wait. So it
-// joins in when they have delivered nothing for as long as one shard takes it.
+// A parked worker joins in when the others have delivered nothing for as long as its own smallest chunk would take.
 VirtualTime ChunkSizer::idles_until(WorkerIndex index) const {
   const Worker& worker = workers_[index];
+  // Only an idle worker joins in, and only once. Without heartbeats it need not, because the deadline stops slow
+  // miners.
   if (!parts_.setup.protocol.has_heartbeats() || worker.open > 0 || has_joined_[index]) return kNever;
   // Estimate the round trip of a chunk with one shard for each core.
   const Population& population = parts_.population;
@@ -96,9 +99,10 @@ bool ChunkSizer::halve(WorkerIndex index, std::uint64_t shards) {
 }
 
 void ChunkSizer::grow(WorkerIndex index, std::uint64_t shards, Duration took) {
-  // Six results undo one halving, so a miner that keeps failing loses about one chunk in seven.
+  // Each result adds this share of its size to the limit. Six results then undo one halving, so a miner that keeps
+  // failing loses about one chunk in seven.
   constexpr double kGrowth = 0.125;
-  if (limits_.empty()) return;
+  if (limits_.empty()) return;  // No chunk has been lost.
   // Without heartbeats, stop growing well before a chunk would miss the deadline again.
   const auto deadline = parts_.setup.protocol.deadline();
   const bool is_near_deadline = deadline && !rules_.heartbeat && took >= *deadline / 2;
@@ -109,6 +113,7 @@ void ChunkSizer::grow(WorkerIndex index, std::uint64_t shards, Duration took) {
 }
 
 std::vector<WorkerIndex> ChunkSizer::unpark(std::uint64_t under_way) {
+  // Keep them parked while others work, unless much of the miners' weight has become absent.
   if (under_way > 0 && !scheduler_->has_lost_much_weight()) return {};
   std::ranges::sort(parked_);
   return std::exchange(parked_, {});

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Chooses the size of each chunk. The size is fixed, or the Scheduler chooses it within two limits: a checked piece
 /// must suit the smallest checker, and a miner that has lost a chunk gets smaller ones until its results arrive again.
+///
+/// A *worker* is a miner, or one of its cores. If it is *parked*, it stays idle, and leaves the work to larger miners.
+/// It *joins in* if they deliver nothing for too long.
 #pragma once
 
 #include "protocol/dispatch/work_queue.hpp"
@@ -20,8 +23,8 @@ class ChunkSizer {
 
   /// \param scheduler null if the chunks of this request have a fixed size, or that of their originals.
   void begin_request(Scheduler* scheduler, VirtualTime now);
-  /// Returns the maximum size of a responsive worker's next chunk. A size of 0 *parks* the worker: it stays idle until
-  /// unpark() returns it.
+  /// Returns the maximum size of a responsive worker's next chunk. A size of 0 parks the worker until unpark()
+  /// returns it.
   /// \param under_way the number of chunks and probes for which the round waits.
   [[nodiscard]] std::uint64_t size_for(WorkerIndex index, WorkQueue& queue, std::uint64_t under_way, VirtualTime now);
   void prefetch(WorkerIndex index) const {
@@ -62,7 +65,7 @@ class ChunkSizer {
   const WorkerPool& workers_;
   const DispatchConfig& rules_;
   std::uint64_t largest_chunk_;
-  std::vector<double> limits_;  // [places] in shards; empty until a chunk is lost
+  std::vector<double> limits_;  // [places] the largest chunk of each miner, in shards; empty until a chunk is lost
   Scheduler* scheduler_ = nullptr;
   std::vector<bool> is_counted_;     // [workers] whether the scheduler counts it as present
   std::vector<WorkerIndex> parked_;  // Some of them may have got work since.

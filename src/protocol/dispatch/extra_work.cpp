@@ -18,14 +18,16 @@ namespace stakemine::protocol {
 std::uint64_t largest_piece(const ProtocolConfig& protocol, const Verification* rule,
                             std::span<const std::uint64_t> stakes, std::uint64_t shards) {
   constexpr double kRounding = 1 - 1e-9;  // A rounding error must not raise a whole number to the next one.
-  if (checker_draw(protocol, rule, stakes.size()) != CheckerDraw::pieces) return shards;
+  const bool checks_pieces = checker_draw(protocol, rule, stakes.size()) == CheckerDraw::pieces;
+  if (!checks_pieces) return shards;
   const auto checker_stake =
       static_cast<double>(least_stake_of_checker({stakes.begin(), stakes.end()}, rule->most_updates()));
   if (checker_stake == 0) return shards;
   double total_stake = 0;
   for (const std::uint64_t stake : stakes) total_stake += static_cast<double>(stake);
 
-  // A piece is the smallest checker's share of the shards. With chunks, that share is divided by `factor`.
+  // A piece is the smallest checker's share of the shards. With chunks, divide it by `factor`, as the queue
+  // "guided" divides each miner's share.
   double piece = kRounding * static_cast<double>(shards) * checker_stake / total_stake;
   if (protocol.dispatch) piece /= protocol.dispatch->factor.value_or(GuidedChunks::kDefaultFactor);
   return static_cast<std::uint64_t>(std::ceil(piece));
@@ -64,13 +66,15 @@ void ExtraWork::cut_into_pieces(RoundState& round) const {
 void ExtraWork::add_update(RoundState& round, MinerIndex miner, ShardRange shards) const {
   Assignments& assignments = round.assignments;
   if (assignments.size() == 0) {
+    // Prepare the empty list for assignments that may have several updates.
     assignments.first_updates = {round.plan.size()};
     assignments.shares_model = parts_.setup.protocol.pieces;
   }
   const std::uint64_t bytes = parts_.workload.assignment_bytes(shards);
   const bool joins_last_assignment = assignments.size() > 0 && assignments.actor.back() == actor_of(miner);
   if (joins_last_assignment) {
-    // If the updates of an assignment share the model, its bytes count only once.
+    // Add the bytes, but without those of the model if the updates share it. An assignment without shards has only the
+    // model.
     const std::uint64_t shared_bytes = assignments.shares_model ? parts_.workload.assignment_bytes({}) : 0;
     assignments.bytes.back() += bytes - shared_bytes;
   } else {
@@ -96,12 +100,12 @@ std::uint64_t ExtraWork::allocated_shards(MinerIndex miner) const {
 std::uint64_t ExtraWork::room_of(MinerIndex miner) const {
   const std::optional<double> deadline_s = parts_.setup.protocol.deadline_s;
   if (!deadline_s || slowest_response_s_ == 0) return parts_.workload.shards();
+  // Every miner that has responded has computed its allocation within the slowest response time.
   const double allocations_in_deadline = std::max(1.0, *deadline_s / slowest_response_s_);
   const double room = static_cast<double>(allocated_shards(miner)) * allocations_in_deadline;
   return static_cast<std::uint64_t>(std::min(room, static_cast<double>(parts_.workload.shards())));
 }
 
-// Returns whether twice the miner's share of the shards is within the cap on shares. A retry may double its work.
 bool ExtraWork::retry_fits_cap(MinerIndex miner) const {
   const stake::CappedShareWeighting* const cap = stake::as_capped_share(parts_.setup.stake_weighting);
   if (cap == nullptr) return true;
@@ -115,13 +119,14 @@ std::vector<MinerIndex> ExtraWork::rank_for_retries(Round round, std::vector<Min
   // Begin with the miners that have responded, by descending allocation.
   const std::uint64_t tie_seed = parts_.tie_seed(RunParts::Tie::stake, round);
   const auto largest_first = [&](MinerIndex miner) {
-    return std::pair{~allocated_shards(miner), tie_rank(tie_seed, miner)};
+    const std::uint64_t descending_shards = ~allocated_shards(miner);
+    return std::pair{descending_shards, tie_rank(tie_seed, miner)};
   };
   std::vector<MinerIndex> miners = std::move(responsive);
   std::ranges::sort(miners, {}, largest_first);
 
-  // Append the idle miners, except the smallest. One that is smaller than all who have responded may be too slow for a
-  // single shard.
+  // Append the idle miners whose quota is at least one shard, or at least that of the smallest miner that has
+  // responded. A smaller one may be too slow for a single shard.
   const auto quota_of = [this](MinerIndex miner) { return parts_.assigner.quota(miner); };
   double min_quota = 0;
   if (!miners.empty()) {
@@ -150,8 +155,8 @@ std::vector<ExtraWork::RetryShare> ExtraWork::share_retries(std::span<const Mine
     ++chosen;
   }
 
-  // Give each of them its proportion of the remaining shards. It is rounded up, so the largest miners take what
-  // rounding leaves.
+  // Give each of them ⌈shards · allocation / allocated⌉, as far as it has room. `shards` and `allocated` count only
+  // what remains for this miner and the later ones.
   std::vector<RetryShare> shares;
   for (const MinerIndex miner : ranked.first(chosen)) {
     const std::uint64_t allocation = allocated_shards(miner);

@@ -26,7 +26,8 @@ struct RunParts;
 [[nodiscard]] std::uint64_t largest_piece(const ProtocolConfig& protocol, const Verification* rule,
                                           std::span<const std::uint64_t> stakes, std::uint64_t shards);
 
-/// Only the coordinator's thread may use this class.
+/// A miner's *allocation* is the whole number of shards that it gets first, and its *quota* is the exact, fractional
+/// number to which its weight entitles it. Only the coordinator's thread may use this class.
 class ExtraWork {
  public:
   /// \param parts must outlive this.
@@ -65,6 +66,7 @@ class ExtraWork {
                                                          std::span<const MinerIndex> failed) const;
   /// Divides up to so many shards among the first of the ranked miners. The result is sorted by miner.
   [[nodiscard]] std::vector<RetryShare> share_retries(std::span<const MinerIndex> ranked, std::uint64_t shards) const;
+  /// Whether the miner stays within the cap on one miner's share of the shards, even if a retry doubles its work.
   [[nodiscard]] bool retry_fits_cap(MinerIndex miner) const;
   /// Returns the miner's shards in the round's allocation. If it has none, returns its quota, but at least 1.
   [[nodiscard]] std::uint64_t allocated_shards(MinerIndex miner) const;
@@ -72,7 +74,7 @@ class ExtraWork {
   [[nodiscard]] ShardRange cut_front(ShardRange& rest, std::uint64_t most) const;
 
   const RunParts& parts_;
-  double slowest_response_s_ = 0;
+  double slowest_response_s_ = 0;  // to the round's first request; 0 if none has arrived
 };
 
 }  // namespace stakemine::protocol

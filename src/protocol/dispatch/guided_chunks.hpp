@@ -41,15 +41,15 @@ class GuidedChunks {
   [[nodiscard]] std::uint64_t chunk(const stake::AllocationRound& round, const stake::FreeMiner& free);
 
  private:
-  /// Sets `median_of_core_` and `total_` from the miners that are present.
+  /// Sets `median_of_core_` and `present_at_median_` from the miners that are present.
   void find_median(const stake::AllocationRound& round);
 
   double factor_;
   std::span<const std::uint64_t> weights_;
-  double all_ = 0;              // the weight of all miners that take part in the round
-  stake::Uint128 present_ = 0;  // the weight of the miners that are present
-  double total_ = 0;            // of the miners that were present when the median was found
-  double median_of_core_ = 0;   // half of that total is on cores with at least this weight
+  double all_weight_ = 0;         // the weight of all miners that take part in the round
+  stake::Uint128 present_ = 0;    // the weight of the miners that are present
+  double present_at_median_ = 0;  // the present weight when the median was found
+  double median_of_core_ = 0;     // half of that weight is on cores with at least this weight each
 };
 
 }  // namespace stakemine::protocol

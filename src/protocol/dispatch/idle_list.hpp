@@ -13,7 +13,7 @@ class IdleList {
  public:
   struct Entry {
     std::uint32_t worker = 0;
-    std::uint32_t ticket = 0;  ///< see Worker::ticket
+    std::uint32_t ticket = 0;  ///< The entry is valid only while this equals Worker::ticket.
   };
 
   [[nodiscard]] std::size_t size() const { return entries_.size() - first_; }

@@ -54,21 +54,22 @@ void MinerSpeeds::serialize(Archive& archive) {
 
 void MinerSpeeds::raise_skipped(std::span<double> speeds) const {
   if (std::ranges::all_of(skipped_, [](std::uint32_t rounds) { return rounds == 0; })) return;
-  std::vector<double> of_workers;
+  std::vector<double> of_working_miners;
   for (std::size_t miner = 0; miner < skipped_.size(); ++miner)
-    if (skipped_[miner] == 0) of_workers.push_back(measured_[miner]);
-  const double usual = median_of_measured(std::move(of_workers));
+    if (skipped_[miner] == 0) of_working_miners.push_back(measured_[miner]);
+  const double median = median_of_measured(std::move(of_working_miners));
   for (std::size_t miner = 0; miner < skipped_.size(); ++miner) {
-    const bool is_known_to_be_slow = measured_[miner] > 0 && measured_[miner] < usual;
+    const bool is_known_to_be_slow = measured_[miner] > 0 && measured_[miner] < median;
     if (!is_known_to_be_slow) continue;
     const double raised = measured_[miner] * (1.0 + skipped_[miner]);
-    speeds[miner] = std::min(usual, raised);
+    speeds[miner] = std::min(median, raised);
   }
 }
 
 void MinerSpeeds::reject(MinerIndex miner) {
-  if (measured_.empty()) return;
+  if (measured_.empty()) return;  // Speeds are nominal.
   doubts_.resize(measured_.size());
+  // Cap the miner at its speed before the rejected work, if that was measured.
   const double earlier = tallies_[miner].earlier_speed;
   const double cap = earlier > 0 ? earlier : kFastestSpeed;
   Doubt& doubt = doubts_[miner];
@@ -87,9 +88,9 @@ void MinerSpeeds::limit_doubted(std::span<double> speeds) const {
     speeds[miner] = std::min(speeds[miner], doubts_[miner].most_speed);
     if (!doubts_[miner].is_caught) trusted.push_back(speeds[miner]);
   }
-  const double usual = trusted.empty() ? std::ranges::min(speeds) : median_of_measured(std::move(trusted));
+  const double limit = trusted.empty() ? std::ranges::min(speeds) : median_of_measured(std::move(trusted));
   for (std::size_t miner = 0; miner < doubts_.size(); ++miner)
-    if (doubts_[miner].is_caught) speeds[miner] = std::min(speeds[miner], usual);
+    if (doubts_[miner].is_caught) speeds[miner] = std::min(speeds[miner], limit);
 }
 
 std::vector<double> MinerSpeeds::speeds() const {
@@ -123,6 +124,7 @@ void MinerSpeeds::weigh(std::span<std::uint64_t> weights) const {
 
 void MinerSpeeds::request_ended(const EndedRequest& request) {
   const Assignments& assignments = request.assignments;
+  // On real threads, use the times at which the miners have really finished.
   const auto& done = assignments.really_done.empty() ? assignments.done : assignments.really_done;
   for (std::size_t index = 0; index < request.responses.arrivals.size(); ++index) {
     const std::size_t first = assignments.first_update_of(index);
@@ -160,10 +162,12 @@ double MinerSpeeds::load_of(const Assignment& assignment) const {
 
 MinerSpeeds::Sample MinerSpeeds::sample_of(const Assignment& assignment) const {
   const EndedWork& work = assignment.work;
+  // The time is at least one tick, because speeds divide by it.
   const auto since_sent_s = [&](VirtualTime time) { return seconds(std::max(Duration{1}, time - work.sent)); };
   const auto shards = static_cast<double>(work.shards);
   const bool holds_data = !workload_.shards_of_miners().empty();
   if (work.arrived == kNever) {
+    // A missing update counts as twice the time waited.
     const double load = holds_data ? shards : load_of(assignment);
     return {.shards = load, .time_s = 2 * since_sent_s(work.ended)};
   }
@@ -172,8 +176,8 @@ MinerSpeeds::Sample MinerSpeeds::sample_of(const Assignment& assignment) const {
   double compute_s = seconds(work.done - work.began);
   const bool trains_on_equal_shards = !workload_.parameters().empty() && unequal_work(workload_) == nullptr;
   if (trains_on_equal_shards) {
-    // Scale the time as if each shard had cost as much as a single one. A training with a fixed number of steps does
-    // not take longer on more shards.
+    // Scale the time to the cost of computing the shards one by one. Otherwise, a training with a fixed number of steps
+    // would look faster on more shards, because it takes the same time for any number of them.
     const ShardRange all_shards{0, std::min(work.shards, workload_.shards())};
     const ShardRange single_shard{0, 1};
     const double flops = workload_.flops(work.miner, all_shards);
@@ -201,18 +205,19 @@ double MinerSpeeds::speed_of_arrived(MinerIndex miner) const {
   const Sample& arrived = tallies_[miner].arrived;
   const bool holds_data = !workload_.shards_of_miners().empty();
   if (holds_data) return arrived.shards / arrived.time_s;
+  // The speed is the inverse of the time for one shard.
   const double compute_s = arrived.time_s / arrived.shards;
   const double transfer_s = shard_bits_ / population_.bandwidth_bps[miner];
   return 1 / std::max(kShortestS, compute_s + transfer_s);
 }
 
-// A missing update gives only an upper bound on the speed. That bound is far too high after a long shard or a short
-// wait, so it may lower the estimate but never raises it.
-double MinerSpeeds::speed_of(MinerIndex miner, double usual) const {
+double MinerSpeeds::speed_of(MinerIndex miner, double cap_if_new) const {
   const auto& [arrived, missing, cut_off, earlier_speed] = tallies_[miner];
   if (arrived.shards > 0) {
     const double speed = speed_of_arrived(miner);
     if (missing.shards == 0) return speed;
+    // Average over the missing updates too, but only if that lowers the speed. They give just an upper bound, which is
+    // far too high after a long shard or a short wait.
     const double all_shards = arrived.shards + missing.shards;
     const double all_time_s = arrived.shards / speed + missing.time_s;
     return std::min(speed, all_shards / all_time_s);
@@ -222,7 +227,8 @@ double MinerSpeeds::speed_of(MinerIndex miner, double usual) const {
   const Sample& waited = missing.shards > 0 ? missing : cut_off;
   if (waited.shards == 0) return measured_[miner];
   const double speed = waited.shards / waited.time_s;
-  const double limit = earlier_speed > 0 ? earlier_speed : usual;
+  // A wait never raises the speed.
+  const double limit = earlier_speed > 0 ? earlier_speed : cap_if_new;
   return limit > 0 ? std::min(speed, limit) : speed;
 }
 
@@ -230,9 +236,9 @@ void MinerSpeeds::update_speeds() {
   // Find the median speed of the miners that have delivered. It caps the speeds of new miners that have not.
   std::vector<double> delivered;
   for (MinerIndex miner = 0; miner < tallies_.size(); ++miner)
-    if (tallies_[miner].arrived.shards > 0) delivered.push_back(speed_of(miner, 0));
-  const double usual = delivered.empty() ? 0 : median_of_measured(std::move(delivered));
-  for (MinerIndex miner = 0; miner < tallies_.size(); ++miner) measured_[miner] = speed_of(miner, usual);
+    if (tallies_[miner].arrived.shards > 0) delivered.push_back(speed_of(miner, /*cap_if_new=*/0));
+  const double median = delivered.empty() ? 0 : median_of_measured(std::move(delivered));
+  for (MinerIndex miner = 0; miner < tallies_.size(); ++miner) measured_[miner] = speed_of(miner, median);
 }
 
 void MinerSpeeds::measure(const Assignment& assignment) {
@@ -240,8 +246,8 @@ void MinerSpeeds::measure(const Assignment& assignment) {
   const MinerIndex miner = assignment.work.miner;
   tallies_[miner] = {.earlier_speed = measured_[miner]};
   add(assignment);
-  // Cap a miner without a measurement by its number of shards per time, regardless of their lengths and of idle cores.
-  // Computing the median speed for each assignment would be too slow.
+  // If a new miner's update is missing, cap its speed at the plain number of shards per time waited. update_speeds()
+  // uses the median speed instead, but computing that for each assignment would be too slow.
   const double waited_s = tallies_[miner].missing.time_s;
   const double cap = waited_s > 0 ? static_cast<double>(assignment.work.shards) / waited_s : 0;
   measured_[miner] = speed_of(miner, cap);

@@ -68,6 +68,7 @@ class MinerSpeeds final : public WorkObserver {
 
   void run_begins(const RunInfo& /*run*/) override {}
   [[nodiscard]] bool observes(Round /*round*/) override { return !measured_.empty(); }
+  /// Measures the speeds from all assignments of a request without chunks.
   void request_ended(const EndedRequest& request) override;
   void work_ended(const EndedWork& /*work*/) override {}  // It lacks the ranges; see add() and measure().
   void serialize(Archive& archive) override;
@@ -78,15 +79,15 @@ class MinerSpeeds final : public WorkObserver {
     double time_s = 0;
   };
   struct Tally {
-    Sample arrived{};
-    Sample missing{};
-    Sample cut_off{};
-    double earlier_speed = 0;
+    Sample arrived{};          // the sum of the assignments whose updates have arrived
+    Sample missing{};          // the sum of those whose updates have not
+    Sample cut_off{};          // the longest of those that were no longer needed
+    double earlier_speed = 0;  // before these assignments; 0 if it was not measured
   };
 
   struct Doubt {
-    double most_speed = HUGE_VAL;
-    bool is_caught = false;  // and has passed no check since
+    double most_speed = HUGE_VAL;  // the cap on the miner's speed
+    bool is_caught = false;        // and has passed no check since
 
     void serialize(Archive& archive) { archive(most_speed, is_caught); }
   };
@@ -104,8 +105,8 @@ class MinerSpeeds final : public WorkObserver {
   /// Returns the speed that the miner's arrived updates show. At least one must have arrived.
   [[nodiscard]] double speed_of_arrived(MinerIndex miner) const;
   /// Estimates the miner's speed from its tally.
-  /// \param usual caps the speed of a miner that has never been measured and has delivered nothing; 0 means no cap.
-  [[nodiscard]] double speed_of(MinerIndex miner, double usual) const;
+  /// \param cap_if_new limits a miner that has never been measured and has delivered nothing; 0 means no cap.
+  [[nodiscard]] double speed_of(MinerIndex miner, double cap_if_new) const;
 
   const Population& population_;
   const Workload& workload_;

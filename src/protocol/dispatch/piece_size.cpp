@@ -29,13 +29,14 @@ class PieceSizer {
  private:
   [[nodiscard]] double longest_copy_s() const;
   [[nodiscard]] double with_fewer_results(double piece, double ideal_s) const;
-  [[nodiscard]] double least_piece(double time_s) const;
-  [[nodiscard]] double checked_in(double time_s) const;
+  [[nodiscard]] double min_piece(double time_s) const;
+  [[nodiscard]] double checkable_within(double time_s) const;
   // The worker's declared speed; infinite if the task states no costs.
   [[nodiscard]] double shards_per_s(WorkerIndex index) const;
   // The time that a chunk of any size spends on latencies and on its result.
   [[nodiscard]] double messages_s(WorkerIndex index) const;
   [[nodiscard]] double stake_of(WorkerIndex index) const;
+  // The first worker of the miner with the most stake. The first miners().size() workers are one for each miner.
   [[nodiscard]] WorkerIndex largest_miner() const;
 
   RunParts& parts_;
@@ -54,8 +55,8 @@ double PieceSizer::longest_copy_s() const {
   if (!rules_.heartbeat && deadline_s) by_deadline_s = kShareOfDeadline * *deadline_s;
   if (parts_.setup.availability == nullptr) return by_deadline_s;
 
-  // It should also end before its checker's next crash. Like the miners' declared speeds, their mean uptimes are taken
-  // as known.
+  // It should also end well before its checker's next crash. The mean uptime is the inverse of the failure rate, which
+  // is taken as known. Use the median rate by stake.
   std::vector<std::pair<double, double>> rates;  // a miner's failure rate, and its stake
   for (const MinerIndex miner : workers_.miners())
     rates.emplace_back(parts_.setup.availability->failure_rate(miner), static_cast<double>(stakes_[miner]));
@@ -68,10 +69,10 @@ double PieceSizer::longest_copy_s() const {
 // be short enough for the smallest checker.
 std::uint64_t PieceSizer::fit_to_checkers(std::uint64_t piece) const {
   const std::uint64_t shards = parts_.workload.shards();
-  if (piece >= shards) return piece;
+  if (piece >= shards) return piece;  // Chunks need no limit.
   double all_per_s = 0;
   for (WorkerIndex index = 0; index < workers_.size(); ++index) all_per_s += shards_per_s(index);
-  if (std::isinf(all_per_s)) return piece;
+  if (std::isinf(all_per_s)) return piece;  // The task states no costs.
   const double ideal_s = static_cast<double>(shards) / all_per_s;
   const double allowed_s = longest_copy_s();
 
@@ -81,26 +82,25 @@ std::uint64_t PieceSizer::fit_to_checkers(std::uint64_t piece) const {
   if (rules_.heartbeat) size = with_fewer_results(by_stakes, ideal_s);
   if (std::isinf(allowed_s)) return static_cast<std::uint64_t>(size);
 
-  // Shrink it until the smallest checker can repeat it in the allowed time. At the mean speed per stake, that checker
-  // needs the ideal round divided by `factor` for the piece that the stakes allow.
+  // Shrink it until the smallest checker can repeat it in the allowed time. For `by_stakes` shards, that checker needs
+  // `piece_s` if it has the mean speed per stake, because they are its share of the round divided by `factor`.
   const double piece_s = ideal_s / rules_.factor.value_or(GuidedChunks::kDefaultFactor);
   const double by_time = by_stakes * allowed_s / piece_s;
-  const double max_size = std::max({1.0, by_time, least_piece(allowed_s)});
+  const double max_size = std::max({1.0, by_time, min_piece(allowed_s)});
   size = std::floor(std::min(size, max_size));
 
   // Shrink it further if the checkers' own speeds show that they would miss the limit. A few fast miners can raise the
   // mean speed far above that of the checkers.
   const std::optional<double> limit_s = rules_.heartbeat ? allowed_s : parts_.setup.protocol.deadline_s;
   if (limit_s) {
-    const double checkable = checked_in(*limit_s);
-    if (checkable >= 1 && size > checkable) size = std::max(1.0, checked_in(allowed_s));
+    // `limit_s` is the hard limit, and decides whether to shrink. The new size fits `allowed_s`, which may be shorter.
+    const double checkable = checkable_within(*limit_s);
+    if (checkable >= 1 && size > checkable) size = std::max(1.0, checkable_within(allowed_s));
   }
   return static_cast<std::uint64_t>(size);
 }
 
-// Returns a piece of at least this size that saves messages.
-// The largest miner sends a result for each of its many pieces. If that takes k ideal rounds, pieces of √k times the
-// size balance its messages against the smallest checker's longer copies, which heartbeats allow.
+// Enlarges the piece if the largest miner would spend too long on sending a result for each of its pieces.
 double PieceSizer::with_fewer_results(double piece, double ideal_s) const {
   double all_stake = 0;
   for (WorkerIndex index = 0; index < workers_.miners().size(); ++index) all_stake += stake_of(index);
@@ -108,22 +108,25 @@ double PieceSizer::with_fewer_results(double piece, double ideal_s) const {
   const auto shards = static_cast<double>(parts_.workload.shards());
   const double results = shards * stake_of(largest) / all_stake / piece;
   const double rounds_of_messages = results * messages_s(largest) / ideal_s;
+  // Larger pieces divide that time by their factor, but multiply the time of the smallest checker's copy by it. The
+  // square root balances the two.
   return std::clamp(piece * std::sqrt(rounds_of_messages), piece, shards);
 }
 
-// Returns a lower limit for the size of a piece.
-// With smaller pieces, the fastest miner would spend most of its time on messages. Doing without the slowest checkers
-// is then the smaller loss, provided that half of the other stake can still check a piece within this time.
-double PieceSizer::least_piece(double time_s) const {
+// Returns a lower limit for the size of a piece: what the fastest miner computes during the messages of one chunk. With
+// smaller pieces, it would spend most of its time on messages. The limit is lower if too few checkers could repeat so
+// much within `time_s`.
+double PieceSizer::min_piece(double time_s) const {
   double fastest_per_s = 0;  // The largest miner may be a straggler.
   for (WorkerIndex index = 0; index < workers_.miners().size(); ++index)
     fastest_per_s = std::max(fastest_per_s, shards_per_s(index));
   const double computed_during_messages = messages_s(largest_miner()) * fastest_per_s;
-  return std::min(computed_during_messages, checked_in(time_s));
+  return std::min(computed_during_messages, checkable_within(time_s));
 }
 
-// Returns the piece that half of the stake beside the largest miner can check within this time, at its own speeds.
-double PieceSizer::checked_in(double time_s) const {
+// Returns the number of shards that the median checker, by stake, can repeat within this time. The largest miner does
+// not count as a checker here.
+double PieceSizer::checkable_within(double time_s) const {
   const WorkerIndex largest = largest_miner();
   std::vector<std::pair<double, double>> others;  // the shards that a miner can check in time, and its stake
   for (WorkerIndex index = 0; index < workers_.miners().size(); ++index) {

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Limits the size of a checked chunk, because another miner must be able to repeat it as a whole.
+/// That miner is a *checker*, its repetition is a *copy*, and a *piece* is the largest number of shards in such a
+/// chunk.
 #pragma once
 
 #include "protocol/dispatch/worker_pool.hpp"
@@ -16,7 +18,8 @@ namespace stakemine::protocol {
   return static_cast<std::uint64_t>(population.groups[population.group[worker.miner]].host.cores);
 }
 
-/// Adapts the piece that the stakes allow to the deadline, the uptimes and the cost of messages. O(n log n).
+/// Returns the piece for a round with chunks. It starts from the piece that the stakes allow, which follows from the
+/// smallest checker's share, and adapts it to the deadline, the uptimes and the cost of messages. O(n log n).
 [[nodiscard]] std::uint64_t largest_dispatched_piece(RunParts& parts, const WorkerPool& workers);
 
 }  // namespace stakemine::protocol

@@ -77,6 +77,7 @@ Absence Presence::next_absence(MinerIndex miner, VirtualTime from) {
 
 Assigner::Standing Presence::standing() {
   const MinerIndex miners = setup_.population->size();
+  // The payroll lists the miners first, and then the validators.
   const auto stakes = setup_.payroll->effective_stakes().first(miners);
   auto excluded_by_payroll = setup_.payroll->excluded();
   if (!excluded_by_payroll.empty()) excluded_by_payroll = excluded_by_payroll.first(miners);
@@ -87,6 +88,7 @@ Assigner::Standing Presence::standing() {
   for (MinerIndex miner = 0; miner < miners; ++miner) {
     const bool has_lost_stake = stakes[miner] == 0 && setup_.population->stake.units[miner] != 0;
     if (!has_lost_stake) continue;
+    // Copy the payroll's flags, which may be empty, before the first change.
     if (excluded_.empty()) {
       excluded_.assign(excluded_by_payroll.begin(), excluded_by_payroll.end());
       excluded_.resize(miners);
@@ -110,6 +112,7 @@ void Presence::take_attendance(VirtualTime now) {
     attendance_.some_have_left = true;
     attendance_.first_return = std::min(attendance_.first_return, next_return(miner, now));
   }
+  // Leave nobody out if nobody has left. If all have left, they are all treated as present.
   if (!attendance_.some_have_left || attendance_.all_have_left) absent_.clear();
 }
 
@@ -161,7 +164,7 @@ void Presence::change_weights(const Occasion& occasion) {
 }
 
 void Presence::end_round(Round round) {
-  if (changed_weights().empty()) return;
+  if (changed_weights().empty()) return;  // The assigner counts the quotas of its own weights itself.
   // Keep the uncounted rounds consecutive, so that their first round and their number describe them.
   const bool follows_uncounted_rounds = round == first_uncounted_ + uncounted_;
   if (!follows_uncounted_rounds) count_quotas();
@@ -176,6 +179,7 @@ void Presence::count_quotas() {
 }
 
 void Presence::serialize(Archive& archive) {
+  // The archive either saves these weights, or overwrites them with the saved ones.
   std::vector<std::uint64_t> weights(changed_weights().begin(), changed_weights().end());
   archive(weights, absent_);
   weights_ = std::move(weights);
