@@ -83,8 +83,8 @@ void Scheduler::weigh(const Occasion& occasion, std::span<std::uint64_t> weights
   }
   if (policy_ != nullptr && std::ranges::count(present_, 1) > 0) ask_for_weights(occasion.now);
 
-  // For sized chunks, also find the weights without reputation. If a user's policy has changed the weights, the factor
-  // of reputation cannot be divided out.
+  // For sized chunks, also find the weights without reputation. That is possible only if no policy has changed them,
+  // so that `weights_` still equals `weights`.
   plain_weights_.clear();
   const bool needs_plain_weights = sizes_chunks() && occasion.weighed_by != nullptr;
   if (needs_plain_weights && std::ranges::equal(weights, weights_)) remove_reputation(*occasion.weighed_by);
@@ -100,15 +100,15 @@ void Scheduler::remove_reputation(const Reputations& reputations) {
 }
 
 void Scheduler::ask_for_weights(VirtualTime now) {
-  std::vector<double> usual(weights_.begin(), weights_.end());
-  const double total = tree_sum(usual);
-  for (double& share : usual) share /= total;
-  std::vector<double> chosen = usual;
+  std::vector<double> shares(weights_.begin(), weights_.end());
+  const double total = tree_sum(shares);
+  for (double& share : shares) share /= total;
+  std::vector<double> chosen = shares;  // The policy changes these in place.
   config::call_member(*policy_, [&] { policy_->weigh(known(ended_, now), chosen); });
   ended_.clear();
-  if (chosen == usual) return;  // Keep the integer weights, which are more exact.
+  if (chosen == shares) return;  // Keep the integer weights, which are more exact.
 
-  // Check the policy's answer. A miner without weight gets none.
+  // Check the policy's answer. A miner whose weight was 0 keeps that weight.
   bool somebody_works = false;
   for (std::size_t miner = 0; miner < chosen.size(); ++miner) {
     if (!std::isfinite(chosen[miner]) || chosen[miner] < 0)
@@ -137,6 +137,7 @@ void Scheduler::begin_chunks(std::span<const MinerIndex> miners) {
 void Scheduler::count_worker(MinerIndex miner, int change) {
   workers_[miner] += change;
   const std::uint8_t is_present = workers_[miner] > 0 ? 1 : 0;
+  // Update the present weight only when the miner gains its first usable worker, or loses its last.
   if (present_[miner] == is_present) return;
   present_[miner] = is_present;
   if (is_present != 0) {
@@ -172,8 +173,8 @@ std::uint64_t Scheduler::chunk(stake::FreeMiner free, std::uint64_t least_usual,
   free.share = static_cast<double>(weights_[free.miner]) / static_cast<double>(present_weight_);
   if (guided_) free.usual = guided_->chunk(known({}, now), free);
   if (plain_guided_ && free.usual == 0) {
-    // Give a shard to each core if only a low reputation would leave the miner idle. An idle miner is never checked, so
-    // its score could not recover.
+    // The miner would be idle. Give it the chunk that it would get without reputation, but at most a shard for each
+    // core. An idle miner is never checked, so its reputation could not recover.
     const std::uint64_t without_reputation = plain_guided_->chunk(known({}, now), free);
     free.usual = std::min(free.cores, without_reputation);
   }

@@ -65,7 +65,8 @@ class Scheduler final : public HistoryObserver {
   void count_worker(MinerIndex miner, int change);
   /// Whether the present weight has fallen by more than a quarter from its peak. A true result resets the peak.
   [[nodiscard]] bool has_lost_much_weight();
-  /// Returns the size of the free miner's next chunk. It fills in `free.share` itself.
+  /// Returns the size of the free miner's next chunk. It fills in `free.share` itself. `free.usual` is the size by the
+  /// built-in rule, which a user's policy sees and may replace.
   /// \param of_round has the records of this round so far.
   /// \param least_usual is a lower limit for the built-in rule, but not for a user's policy.
   [[nodiscard]] std::uint64_t chunk(stake::FreeMiner free, std::uint64_t least_usual,
@@ -90,10 +91,10 @@ class Scheduler final : public HistoryObserver {
 
   Setup setup_;
   std::unique_ptr<stake::AllocationPolicy> policy_;
-  stake::ChunkPolicy* chunk_policy_;  // the same object, or null
-  std::optional<GuidedChunks> guided_;
-  std::optional<GuidedChunks> plain_guided_;  // It uses `plain_weights_`.
-  std::vector<stake::PastAssignment> ended_;
+  stake::ChunkPolicy* chunk_policy_;          // the same object, or null
+  std::optional<GuidedChunks> guided_;        // sizes the chunks of the queue "guided"; else absent
+  std::optional<GuidedChunks> plain_guided_;  // the same rule with `plain_weights_`, if there are any
+  std::vector<stake::PastAssignment> ended_;  // not yet shown to the policy's weigh()
 
   // These members describe the latest allocation. The vectors have an entry for each miner.
   Round round_ = 0;
@@ -104,7 +105,7 @@ class Scheduler final : public HistoryObserver {
   std::vector<std::uint8_t> present_;
   std::vector<std::uint64_t> weights_;
   std::vector<std::uint64_t> plain_weights_;  // before reputation; empty if that is no part of `weights_`
-  std::vector<int> workers_;                  // that can get chunks
+  std::vector<int> workers_;                  // the number of the miner's usable workers
   stake::Uint128 present_weight_ = 0;
   stake::Uint128 most_weight_ = 0;      // the peak of `present_weight_`
   std::optional<double> median_speed_;  // per weight; it is computed on demand

@@ -72,6 +72,7 @@ const ShardAmounts* unequal_work(const Workload& workload) {
   return &lengths->work_flop;
 }
 
+// Returns these shards' share of the work of all shards, or nothing if all shards have the same work.
 std::optional<double> Workload::share_of_work(ShardRange shards) const {
   const ShardAmounts* const work = unequal_work(*this);
   if (work == nullptr) return std::nullopt;
@@ -84,7 +85,7 @@ double work_of_busiest_core(const ShardAmounts& work, std::span<const ShardRange
     for (const ShardRange range : ranges) busiest += work.sum(range);
     return busiest;
   }
-  std::priority_queue<double, std::vector<double>, std::greater<>> ends;  // of the cores that have work
+  std::priority_queue<double, std::vector<double>, std::greater<>> ends;  // each busy core's total work; least on top
   for (const ShardRange range : ranges) {
     for (std::uint64_t shard = range.first; shard < range.first + range.count; ++shard) {
       double end = work.of(shard % work.shards());
@@ -109,7 +110,7 @@ double flops_at_mean_length(const Workload& workload, std::uint32_t miner, Shard
 std::uint64_t bytes_at_mean_length(const Workload& workload, ShardRange shards) {
   const ShardLengths* const lengths = workload.lengths();
   if (lengths == nullptr || lengths->size_bytes.are_equal()) return workload.assignment_bytes(shards);
-  const auto model_bytes = static_cast<double>(workload.assignment_bytes({}));
+  const auto model_bytes = static_cast<double>(workload.assignment_bytes({}));  // without any shard
   const double shard_bytes = static_cast<double>(shards.count) * lengths->size_bytes.mean();
   return byte_count(model_bytes + shard_bytes);
 }

@@ -36,7 +36,7 @@ VirtualTime Silences::next_outage(MinerIndex miner, VirtualTime earliest, Virtua
 }
 
 VirtualTime Silences::begin_around(MinerIndex miner, VirtualTime time, VirtualTime now) {
-  constexpr int kFinestShare = 1024;  // The smallest step is the deadline divided by this.
+  constexpr int kMaxStepsPerDeadline = 1024;
   const VirtualTime earliest = look_back(miner, now);
   const auto is_silent_at = [&](VirtualTime moment) { return end_of_outages(miner, moment) > moment; };
 
@@ -44,7 +44,7 @@ VirtualTime Silences::begin_around(MinerIndex miner, VirtualTime time, VirtualTi
   // the search can skip those before that time.
   VirtualTime heard = std::max(earliest, time - Duration{1});
   while (heard > earliest && is_silent_at(heard)) {
-    const Duration step = std::max(time - heard, deadline_ / kFinestShare);
+    const Duration step = std::max(time - heard, deadline_ / kMaxStepsPerDeadline);
     heard = std::max(earliest, heard - step);
   }
 
@@ -69,7 +69,8 @@ network::FirstCut Silences::cut_before(MinerIndex miner, VirtualTime now) const 
   if (messages_ == nullptr) return {};
   const network::MessageHop hop = messages_->hop_of(miner);
   const VirtualTime earliest = std::max(VirtualTime{}, now - deadline_);
-  if (messages_->time_cut(hop, {earliest, now}) <= deadline_ / 2) return {};
+  const bool was_mostly_cut = messages_->time_cut(hop, {earliest, now}) > deadline_ / 2;
+  if (!was_mostly_cut) return {};
   return messages_->first_cut(hop, earliest);
 }
 
@@ -83,9 +84,10 @@ Duration Silences::delay_of_round_trip(MinerIndex miner, std::uint64_t message, 
 }
 
 VirtualTime Silences::reconnects_at(MinerIndex miner, std::uint64_t tag, VirtualTime now) {
-  look_back(miner, now);
+  look_back(miner, now);  // This only speeds up the search of `nodes_`.
   VirtualTime time = now;
   for (std::uint64_t attempt = 0; attempt < network::kOutagesAhead; ++attempt) {
+    // Wait until the miner is up. Without faults of messages, it is heard at once.
     if (nodes_) time = nodes_->next_up(miner, time);
     if (time == kNever || messages_ == nullptr) return time;
     const VirtualTime cut_until = messages_->end_of_cuts(messages_->hop_of(miner), time);
@@ -93,7 +95,7 @@ VirtualTime Silences::reconnects_at(MinerIndex miner, std::uint64_t tag, Virtual
       time = cut_until;
       continue;
     }
-    // The miner is up and not cut off, so try a round trip. Each attempt has its own key for the random draws.
+    // The miner is up and not cut off, so try a round trip. Mix the tag and the attempt into a key for its faults.
     const std::uint64_t message = tie_rank(tag + 1, attempt);
     const Duration delay = delay_of_round_trip(miner, message, time);
     if (delay < deadline_) return later(time, delay);

@@ -11,7 +11,8 @@
 
 namespace stakemine::protocol {
 
-/// It looks back for one deadline from `now`. Only the coordinator's thread may use it.
+/// A *cut* is a period in which no message passes a *hop*, such as the one between a miner and the hub.
+/// The class looks back for one deadline from `now`. Only the coordinator's thread may use it.
 class Silences {
  public:
   /// \param nodes, messages are null if the config has no such faults. They must outlive this.
@@ -23,7 +24,7 @@ class Silences {
   [[nodiscard]] bool has_been_silent(MinerIndex miner, VirtualTime now) {
     return later(begin_around(miner, now, now), deadline_) <= now;
   }
-  /// Whether that is so, and the silence goes on. It is fast for a healthy miner.
+  /// Whether has_been_silent(), and the miner is still down or cut off. It is fast for a healthy miner.
   [[nodiscard]] bool is_given_up(MinerIndex miner, VirtualTime now);
   /// Returns the first cut of the miner's path in the deadline that ends now, if that path was cut for most of it.
   [[nodiscard]] network::FirstCut cut_before(MinerIndex miner, VirtualTime now) const;
@@ -34,11 +35,12 @@ class Silences {
   /// Returns the end of the cuts around this time that concern all miners, or that time if there is none.
   [[nodiscard]] VirtualTime end_of_hub_outage(VirtualTime now) const {
     if (!has_cuts_) return now;
+    // Ask about the hop between the hub and an end in no group, which no partition cuts.
     return messages_->end_of_cuts({.one = {}, .other = {.is_hub = true}}, now);
   }
 
  private:
-  /// Returns the earliest time that still matters, and moves the miner's cursors there.
+  /// Returns the time one deadline before `now`, and lets `nodes_` search the miner's outages from there on.
   VirtualTime look_back(MinerIndex miner, VirtualTime now);
   /// Returns the latest end of the miner's outages that contain `time`, or `time` if there is none.
   [[nodiscard]] VirtualTime end_of_outages(MinerIndex miner, VirtualTime time) const;
@@ -49,8 +51,8 @@ class Silences {
   [[nodiscard]] Duration delay_of_round_trip(MinerIndex miner, std::uint64_t message, VirtualTime time) const;
 
   const network::Availability* present_;  // the original of `nodes_`, for questions about the present
-  // This is a copy. The cursors of the original are at the present, and would replay all outages to find an earlier
-  // one.
+  // This copy answers questions about the past. The original searches from the present on, and would replay all outages
+  // to find an earlier one.
   std::optional<network::Availability> nodes_;
   network::MessageFaults* messages_;
   bool has_cuts_;

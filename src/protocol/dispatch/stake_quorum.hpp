@@ -22,12 +22,13 @@ class StakeQuorum final : public engine::WaitCondition {
   StakeQuorum(double share, std::span<const engine::ActorId> asked, std::span<const std::uint64_t> stakes,
               engine::WaitCondition* other)
       : asked_(asked), stakes_(stakes), other_(other) {
-    constexpr double kRounding = 1e-9;  // Three of thirty equal stakes must be a share of 0.1.
+    // Allow for rounding errors, so that three of thirty equal stakes reach a share of 0.1.
+    constexpr double kTolerance = 1e-9;
     for (const engine::ActorId actor : asked) needed_ += static_cast<double>(stakes[miner_of(actor)]);
-    needed_ *= share * (1 - kRounding);
+    needed_ *= share * (1 - kTolerance);
   }
 
-  /// If none of the asked miners has stake, the quorum is never reached.
+  /// Counts the response of `asked_[index]`, and returns whether the wait ends. Without stake, no quorum is reached.
   [[nodiscard]] bool is_met_by(std::uint64_t index) override {
     held_ += static_cast<double>(stakes_[miner_of(asked_[index])]);
     const bool is_other_met = other_ != nullptr && other_->is_met_by(index);

@@ -21,8 +21,9 @@ class WorkerTimeline {
   };
 
   /// Adds the interval of a chunk, and returns it, shortened so that it overlaps no other.
-  /// \param done is kNever if the chunk is unfinished. \param latest is the start of a later, unfinished chunk.
-  Interval add(VirtualTime began, VirtualTime done, std::optional<VirtualTime> latest = std::nullopt) {
+  /// \param done is kNever if the chunk is unfinished. Such an interval is returned, but not stored.
+  /// \param latest_end is a further limit for the end of the interval.
+  Interval add(VirtualTime began, VirtualTime done, std::optional<VirtualTime> latest_end = std::nullopt) {
     // End before the next interval begins, and begin after the previous one has ended.
     const auto next = std::ranges::upper_bound(intervals_, done, {}, &Interval::done);
     if (next != intervals_.end()) done = std::min(done, next->began);
@@ -30,7 +31,7 @@ class WorkerTimeline {
     began = std::max(began, ready);
     began = std::min(began, done);
     Interval added{.began = began, .done = done, .ready = ready};
-    if (latest) added.done = std::clamp(*latest, added.began, added.done);
+    if (latest_end) added.done = std::clamp(*latest_end, added.began, added.done);
     if (done != kNever) intervals_.insert(next, added);
     return added;
   }
