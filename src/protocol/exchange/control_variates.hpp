@@ -18,6 +18,7 @@ namespace stakemine::protocol {
 /// Tells the model which updates the aggregate contains. \param unused indices in the round's plan, ascending.
 inline void settle_control_variates(const RunParts& parts, const RoundState& round, std::span<const std::size_t> unused,
                                     ModelWorkload& model) {
+  // List the miners and weights of the updates in the aggregate. There are none if the round has no aggregate.
   std::vector<MinerIndex> used;
   std::vector<double> used_weights;
   for (std::size_t update = 0; update < round.plan.size(); ++update) {
@@ -37,7 +38,7 @@ inline void settle_control_variates(const RunParts& parts, const RoundState& rou
   double weight = tree_sum(used_weights);
   // For a private sum, use the expected weight. The sum is divided by that, so that it does not tell who took part.
   if (parts.differential_privacy) weight = parts.differential_privacy->expected_weight(round.number).value_or(weight);
-  if (weight > 0) model.set_participation(weight / std::max(weight, tree_sum(all_weights)));
+  if (weight > 0) model.set_participation(weight / std::max(weight, tree_sum(all_weights)));  // at most 1
 }
 
 }  // namespace stakemine::protocol

@@ -11,12 +11,12 @@ namespace stakemine::protocol {
 
 /// What the members of all groups have made of the updates.
 struct GossipRule::Steps {
-  std::map<MinerIndex, std::size_t> row_of;             ///< of each valid update
+  std::map<MinerIndex, std::size_t> row_of;             ///< each sender's row in the updates, if it is valid
   std::map<MinerIndex, std::vector<double>> of_member;  ///< the change to each member's model
   std::vector<double> used;                             ///< [updates] the mean share among the members of its group
   std::set<std::size_t> selected;                       ///< the updates that the rule has selected for any member
   bool has_result = false;                              ///< for at least one member
-  bool knows_shares = true;
+  bool knows_shares = true;                             ///< the rule has reported used shares with every result
   std::string refusal = "no group has a valid update";
 
   /// Records the rule's result for a member. \param inputs the rows of the group's valid updates.
@@ -24,6 +24,7 @@ struct GossipRule::Steps {
                   std::size_t group_size) {
     has_result = true;
     of_member[member] = step.result;
+    // Add this member's part to the mean share of each input. Not every rule reports shares, or selects updates.
     if (step.used_shares.empty()) knows_shares = false;
     for (std::size_t i = 0; i < step.used_shares.size(); ++i) {
       double& mean_share = used[inputs[i]];
@@ -34,7 +35,7 @@ struct GossipRule::Steps {
   }
 };
 
-aggregation::Aggregate GossipRule::step_of(MinerIndex member, LocalRules& members, const Checked& updates,
+aggregation::Aggregate GossipRule::step_of(MinerIndex member, LocalRules& rules, const Checked& updates,
                                            std::span<const std::size_t> inputs) const {
   const std::span<const double> members_model = setup_.models->of(member);
   Matrix rows{inputs.size(), updates.rows.columns()};
@@ -52,14 +53,14 @@ aggregation::Aggregate GossipRule::step_of(MinerIndex member, LocalRules& member
     senders.push_back(updates.senders[input]);
   }
 
-  // The key is the group's first sender, so all members of a group draw the same random numbers.
+  // Key the rule's random numbers by the group's first sender, so that all members of a group draw the same ones.
   const KeyedRandom random{setup_.seed, Purpose::bucketing, senders.front(), updates.round};
-  return members.apply(
+  return rules.apply(
       member,
       {.rows = rows.view(), .weights = weights, .senders = senders, .random = random, .parameters = members_model});
 }
 
-void GossipRule::add_group(std::span<const MinerIndex> group, LocalRules& members, const Checked& updates,
+void GossipRule::add_group(std::span<const MinerIndex> group, LocalRules& rules, const Checked& updates,
                            Steps& steps) const {
   std::vector<std::size_t> inputs;  // the rows of the group's valid updates
   for (const MinerIndex member : group)
@@ -71,9 +72,9 @@ void GossipRule::add_group(std::span<const MinerIndex> group, LocalRules& member
     interruption_point();
     const MinerIndex member = group[index];
     // Reuse the previous member's step if both have equal models, and the rule has no memory.
-    const bool may_reuse_step = index > 0 && !members.has_memory() &&
+    const bool may_reuse_step = index > 0 && !rules.has_memory() &&
                                 std::ranges::equal(setup_.models->of(member), setup_.models->of(group[index - 1]));
-    if (!may_reuse_step) step = step_of(member, members, updates, inputs);
+    if (!may_reuse_step) step = step_of(member, rules, updates, inputs);
     if (!step.refused()) {
       steps.add_result(member, step, inputs, group.size());
       continue;
@@ -92,14 +93,15 @@ void GossipRule::add_group(std::span<const MinerIndex> group, LocalRules& member
 void GossipRule::do_aggregate(const Checked& updates, aggregation::Memory& memory, aggregation::Aggregate& out) const {
   Steps steps;
   steps.used.resize(updates.weights.size());
+  // Find the row of each sender of a valid (`live`) update, and then compute the steps group by group.
   for (const std::size_t row : updates.live) steps.row_of[updates.senders[row]] = row;
-  LocalRules members{*setup_.rule, updates, memory};
-  for (const auto& group : setup_.models->groups()) add_group(group, members, updates, steps);
+  LocalRules rules{*setup_.rule, updates, memory};
+  for (const auto& group : setup_.models->groups()) add_group(group, rules, updates, steps);
   if (!steps.has_result) {
     out.refusal = steps.refusal;
     return;
   }
-  memory = members.pack();
+  memory = rules.pack();
 
   // The aggregate is the mean of the members' steps.
   for (const auto& [member, step] : steps.of_member)

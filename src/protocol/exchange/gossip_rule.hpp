@@ -12,7 +12,8 @@ namespace stakemine::protocol {
 
 /// Each member subtracts its model of the round before from the trained models of its group. The rule turns these
 /// differences into its step. If the rule has no result, the member's own update is its step; if it has none for any
-/// member, the round has none. The aggregate is the mean step. Updates must name their senders.
+/// member, the round has none. The aggregate is the mean step. Updates must name their senders. The *share* of an
+/// update is the part of it that the rule has used (Aggregate::used_shares).
 class GossipRule final : public aggregation::Aggregator {
  public:
   struct Setup {
@@ -28,10 +29,10 @@ class GossipRule final : public aggregation::Aggregator {
 
   void do_aggregate(const Checked& updates, aggregation::Memory& memory, aggregation::Aggregate& out) const override;
   /// Applies the rule for one member. \param inputs the rows of the group's valid updates.
-  [[nodiscard]] aggregation::Aggregate step_of(MinerIndex member, LocalRules& members, const Checked& updates,
+  [[nodiscard]] aggregation::Aggregate step_of(MinerIndex member, LocalRules& rules, const Checked& updates,
                                                std::span<const std::size_t> inputs) const;
   /// Computes the step of each member of the group, and adds it to `steps`.
-  void add_group(std::span<const MinerIndex> group, LocalRules& members, const Checked& updates, Steps& steps) const;
+  void add_group(std::span<const MinerIndex> group, LocalRules& rules, const Checked& updates, Steps& steps) const;
 
   Setup setup_;
 };

@@ -43,7 +43,8 @@ aggregation::Memory LocalRules::pack() const {
 }
 
 aggregation::Aggregate LocalRules::apply(std::uint32_t node, aggregation::Updates part) {
-  // Give the part the settings of the whole round. The hostile share must stay below 1.
+  // Give the part the settings of the whole round. Express the weight that is assumed to be hostile as a share alone,
+  // so that it scales with the part. That share must stay below 1.
   const double hostile_share = all_.hostile.share + all_.hostile.amount / all_.total_weight;
   part.hostile.share = std::min(hostile_share, std::nextafter(1.0, 0.0));
   part.round = all_.round;
@@ -53,21 +54,21 @@ aggregation::Aggregate LocalRules::apply(std::uint32_t node, aggregation::Update
 
   NodeMemory& state = nodes_[node];
   if (!rule_.has_memory()) {
-    // Keep the node's memory if the rule has written to it. A user's rule may do that without saying so.
     aggregation::Aggregate result = rule_.try_aggregate(part, state.memory);
+    // Drop the node's entry, unless the rule has written to its memory. A user's rule may do that without declaring it.
     if (state.memory.numbers.empty()) nodes_.erase(node);
     return result;
   }
 
   // Replace the senders by the node's numbers for them, and index the ratings by these numbers too.
   std::vector<MinerIndex> sender_numbers;
-  std::vector<double> ratings(state.number_of_sender.size() + part.senders.size());
+  std::vector<double> ratings(state.number_of_sender.size() + part.senders.size());  // All senders may be new.
   for (const MinerIndex sender : part.senders) {
     const auto number_if_new = static_cast<MinerIndex>(state.number_of_sender.size());
     const auto entry = state.number_of_sender.try_emplace(sender, number_if_new).first;
     const MinerIndex number = entry->second;
     sender_numbers.push_back(number);
-    if (sender < all_.ratings.size()) ratings[number] = all_.ratings[sender];
+    if (sender < all_.ratings.size()) ratings[number] = all_.ratings[sender];  // Others have the rating 0.
   }
   part.senders = sender_numbers;
   part.ratings = ratings;

@@ -18,8 +18,8 @@ class SumIntegers {
  public:
   /// \param noise the standard deviation of a miner's share of the noise.
   SumIntegers(const RunParts& parts, const RoundState& round, double noise) : sum_bits_(parts.setup.privacy->sum_bits) {
-    // Bound the absolute values of the sum and of a single miner's term. Each bound has room for so many standard
-    // deviations of the noise.
+    // Bound the absolute values of the sum, and of a single miner's term (its weighted update plus its noise). Each
+    // bound has room for some standard deviations of the noise. The sum of n shares has √n times the deviation of one.
     constexpr double kDeviationsOfSum = 12;
     constexpr double kDeviationsOfShare = 6;
     double sum_bound = kDeviationsOfSum * noise * std::sqrt(static_cast<double>(round.plan.size()));
@@ -30,7 +30,7 @@ class SumIntegers {
       term_bound = std::max(term_bound, term + kDeviationsOfShare * noise);
     }
 
-    // A grid must cover a single term. One of its bits is the sign.
+    // If the config asks for a grid, choose its step so that it covers a single term. One of its bits is the sign.
     const unsigned grid_bits = parts.setup.privacy->grid_bits;
     if (grid_bits > 0) {
       max_level_ = std::ldexp(1.0, static_cast<int>(grid_bits) - 1) - 1;
@@ -38,7 +38,8 @@ class SumIntegers {
       return;
     }
 
-    // Fixed-point numbers must cover the sum. They have 64 bits if the numbers of a message have that many.
+    // Otherwise use fixed-point numbers that cover the sum. They have 64 bits if the numbers of a message have that
+    // many.
     const std::uint64_t bytes_per_number = parts.workload.update_message_bytes() / parts.workload.update_size();
     const unsigned bits = bytes_per_number >= sizeof(std::uint64_t) ? 64U : 32U;
     fixed_point_.emplace(sum_bound, round.plan.size(), bits);
@@ -55,7 +56,9 @@ class SumIntegers {
   /// Returns a dishonest miner's integer for the number. It may be outside the range, because the masks hide that.
   [[nodiscard]] std::uint64_t encode_without_limit(double number) const {
     if (fixed_point_) return fixed_point_->encode(number);
-    return privacy::FixedPoint{0, 0, 64}.encode(number / grid_step_);
+    // Round to the nearest level, modulo 2^64. Fixed-point numbers without a bound have the step 1.
+    const privacy::FixedPoint whole_numbers{/*largest=*/0, /*terms=*/0, /*bits=*/64};
+    return whole_numbers.encode(number / grid_step_);
   }
   [[nodiscard]] double decode(std::uint64_t sum) const {
     if (fixed_point_) return fixed_point_->decode(sum);
@@ -64,13 +67,14 @@ class SumIntegers {
   [[nodiscard]] double grid_step() const { return grid_step_; }
 
  private:
-  // Returns a bound on the absolute numbers of the weighted update. It usually follows from the clip.
+  // Returns a bound on the absolute numbers of the weighted update. It follows from the key `clip`, unless the miners
+  // add noise in each local step (`has_private_steps`).
   static double largest_term(const RunParts& parts, const RoundState& round, std::size_t update) {
     if (!parts.setup.privacy->has_private_steps)
       return parts.differential_privacy->largest_term(round.plan.miner[update]);
 
-    // The clip does not limit the result of private local steps, so find its largest number. That result has its noise
-    // already, so its size reveals nothing more.
+    // Find the update's largest number, because the clip does not limit the result of such steps. The update has its
+    // noise already, so this number reveals nothing more.
     double largest = 0;
     for (const double number : round.updates.row(update))
       if (std::isfinite(number)) largest = std::max(largest, std::abs(number));
@@ -87,9 +91,11 @@ class SumIntegers {
 
 MaskedSum add_masked_updates(RunParts& parts, RoundState& round, std::uint64_t noise_shares,
                              const BlockRunner& runner) {
-  // Charge each update if it has its own noise. Otherwise charge the sum, if the miners add its noise together.
   DifferentialPrivacy& protection = parts.differential_privacy.value();
-  protection.read_weights();
+  protection.read_weights();  // The noise depends on the current aggregation weights.
+
+  // Charge the privacy accounts: for each update if it has its own noise from private local steps, or for the sum if
+  // the miners add its noise together. Only the second case gives `shared_noise`.
   std::optional<Releases::SumNoise> shared_noise;
   if (parts.setup.privacy->has_private_steps) {
     for (const MinerIndex miner : round.plan.miner) protection.releases().reveal_update(miner);
@@ -109,6 +115,7 @@ MaskedSum add_masked_updates(RunParts& parts, RoundState& round, std::uint64_t n
   const auto is_honest = [&](MinerIndex miner) { return parts.population.behavior(miner).is_honest(); };
   const SumIntegers integers{parts, round, deviation};
   if (deviation > 0) {
+    // Tell the accounting how many of the planned shares of the noise are really added.
     const auto added_shares = static_cast<std::uint64_t>(std::ranges::count_if(round.plan.miner, is_honest));
     protection.count_noise_shares(round.plan.miner, added_shares, noise_shares);
     result.grid_step_per_noise = integers.grid_step() / deviation;
@@ -118,7 +125,7 @@ MaskedSum add_masked_updates(RunParts& parts, RoundState& round, std::uint64_t n
   const auto add_update = [&](std::size_t update, std::span<const double> values, std::span<std::uint64_t> sum) {
     const MinerIndex miner = round.plan.miner[update];
     const bool follows_rules = is_honest(miner);
-    KeyedRandom rounding{parts.setup.seed, Purpose::aggregation_ring, miner + 1U, round.number};
+    KeyedRandom rounding{parts.setup.seed, Purpose::aggregation_ring, miner + 1U, round.number};  // for the grid
     std::optional<KeyedRandom> noise_draws;
     if (deviation > 0 && follows_rules) noise_draws = shared_noise->of_miner(miner);
     for (std::size_t i = 0; i < values.size(); ++i) {
@@ -129,6 +136,7 @@ MaskedSum add_masked_updates(RunParts& parts, RoundState& round, std::uint64_t n
   };
   for (const std::uint64_t sum : round.updates.sum_integers(round.plan, runner, add_update))
     result.mean.result.push_back(integers.decode(sum) / total_weight);
+  // Show the workload what the coordinator has seen, so that it can measure what leaks.
   parts.workload.observe(round.plan.shards, result.mean.result);
   return result;
 }

@@ -14,7 +14,8 @@ ReleaseDraws ReleaseDraws::of(std::uint64_t seed, MinerIndex miner, Round round,
 }
 
 KeyedRandom Releases::SumNoise::of_coordinator() const {
-  return {releases_->setup_.seed, Purpose::privacy_noise, 0, releases_->round_};
+  constexpr std::uint64_t kCoordinatorKey = 0;
+  return {releases_->setup_.seed, Purpose::privacy_noise, kCoordinatorKey, releases_->round_};
 }
 
 Releases::Releases(const Setup& setup, privacy::PrivacyAccount account)
@@ -45,6 +46,7 @@ Round Releases::order_update(MinerIndex miner) {
 
 ReleaseDraws Releases::draws_of(MinerIndex miner) const {
   if (setup_.is_asynchronous) {
+    // Key both the noise and the draw of records by the number of the miner's update.
     const Round update_number = made_in_[miner];
     return ReleaseDraws::of(setup_.seed, miner, update_number, update_number);
   }
@@ -67,6 +69,7 @@ void Releases::deliver_update(MinerIndex miner) {
 
 void Releases::reveal_update(MinerIndex miner) {
   if (uncharged_.empty()) {
+    // No update depends on an earlier one, so charge only this one.
     account_.count(miner, 1U);
     return;
   }
@@ -88,9 +91,10 @@ Releases::SumNoise Releases::make_sum(std::span<const MinerIndex> miners) {
 }
 
 double Releases::epsilon_after_next_round(std::span<const double> amounts) const {
-  // Charge a copy of the account with the lost releases, because the next updates will reveal them.
   privacy::PrivacyAccount revealed = account_;
+  // With the noise of a sum, a miner's own noise multiplier depends on the amounts of all miners.
   if (!setup_.protects_single_updates) revealed.set_amounts(amounts);
+  // Charge the lost releases to this copy of the account, because the next updates will reveal them.
   for (MinerIndex miner = 0; miner < uncharged_.size(); ++miner) revealed.count(miner, uncharged_[miner]);
   constexpr std::uint32_t kFurtherRounds = 1;
   return revealed.largest(kFurtherRounds).epsilon;

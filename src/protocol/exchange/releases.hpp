@@ -37,7 +37,7 @@ class Releases {
     std::uint64_t seed = 0;
     std::size_t miners = 0;
     bool protects_single_updates = true;  ///< false: only sums have enough noise
-    bool are_remembered = false;          ///< as Workload::remembers_releases()
+    bool are_remembered = false;          ///< a miner's update depends on its earlier ones, even on lost ones
     bool hides_participants = false;      ///< a sum costs every miner, at the rate at which it is drawn
     bool is_asynchronous = false;         ///< the updates of a miner are numbered, and not tied to rounds
     bool are_masked = false;              ///< an update that arrives cannot be read yet
@@ -78,12 +78,13 @@ class Releases {
   void reveal_update(MinerIndex miner);
   /// Charges the sum of these miners' updates, at most once in a round.
   [[nodiscard]] SumNoise make_sum(std::span<const MinerIndex> miners);
-  /// Ends a round that was not given up. Records are drawn anew afterwards.
+  /// Ends a *publication*: a round that was not given up. The batches of records are drawn anew afterwards.
   void end_publication() { ++publications_; }
   [[nodiscard]] std::uint32_t publications() const { return publications_; }
 
   [[nodiscard]] const privacy::PrivacyAccount& account() const { return account_; }
-  /// The largest epsilon after one more round, if all its updates arrive. \param amounts as for set_amounts().
+  /// The largest epsilon after one more round, if all its updates arrive.
+  /// \param amounts has s (see above) for each miner, as for set_amounts().
   [[nodiscard]] double epsilon_after_next_round(std::span<const double> amounts) const;
   void set_amounts(std::span<const double> amounts) { account_.set_amounts(amounts); }
   void set_noise_multiplier(double multiplier) { account_.set_noise_multiplier(multiplier); }
@@ -92,7 +93,7 @@ class Releases {
  private:
   Setup setup_;
   privacy::PrivacyAccount account_;
-  std::vector<Round> made_in_;            // [miners] the round of the latest update
+  std::vector<Round> made_in_;            // [miners] the round of the latest update; its number if asynchronous
   std::vector<std::uint32_t> uncharged_;  // [miners] releases that the next update will reveal; empty if none can
   std::vector<Round> ordered_;            // [miners] in an asynchronous run; else empty
   Round round_ = 0;

@@ -66,7 +66,9 @@ class RingWalk {
   std::vector<double> finish_times_s() {
     if (pattern_.rules.all_to_all) return has_faults_ ? follow_streams() : recall_streams();
     if (has_faults_ || pattern_.sends_slices) return follow_pieces();
-    return network::cost_of_ring(exchange_at(1, start_.other_crossings), pattern_.rules).finish_s;
+    // A plain ring has a closed formula.
+    constexpr std::size_t kDistanceToNext = 1;
+    return network::cost_of_ring(exchange_at(kDistanceToNext, start_.other_crossings), pattern_.rules).finish_s;
   }
 
   // Describes, for the network's formulas, a step in which each member sends over this distance. The result refers to
@@ -166,7 +168,8 @@ class RingWalk {
       const bool is_first_phase = step < streams();
       for (std::size_t to = 0; to < count_; ++to) {
         const std::size_t from = (to + count_ - distance) % count_;
-        // Only the first piece of a stream waits for TCP's slow start.
+        // Add TCP's slow start to the first piece of each stream. It is the time from when the sender is ready until
+        // the hop's first piece departs.
         const double slow_start_s = is_first_phase ? hops[to].departs_s - start_.ready_s[from] : 0;
         const double arrives_s = arrival_s(from, to, step, phase_begin_s + slow_start_s, hops[to]);
         end_s = std::max(end_s, arrives_s);
@@ -188,6 +191,7 @@ class RingWalk {
       // With slices, the first n − 1 steps send over growing distances. All other steps send to the next member.
       const bool is_slice_step = pattern_.sends_slices && step + 1 < count_;
       const std::size_t distance = is_slice_step ? step + 1 : 1;
+      // Compute the hops in the first step. With slices, do so again in each slice step, and in the step after them.
       const bool has_new_distance = step == 0 || (pattern_.sends_slices && step < count_);
       if (has_new_distance) hops = hops_at(distance, start_.other_crossings);
 
@@ -224,7 +228,7 @@ class RingWalk {
   network::MessageFate draw_fate(MinerIndex from, MinerIndex to, std::uint64_t step, VirtualTime departure,
                                  const network::PieceHop& piece) {
     network::MessageFaults& faults = *setup_.messages;
-    const network::MessageHop hop{faults.end_of(from), faults.end_of(to), from};
+    const network::MessageHop hop{.one = faults.end_of(from), .other = faults.end_of(to), .key = from};
     network::MessageFate fate = faults.fate_on(hop, network::Direction::to_node, first_message_ + step, departure);
     const double bytes = static_cast<double>(fate.copies()) * piece.piece_bytes;
     const Duration takes = duration_from_seconds(piece.step_s(bytes));
@@ -235,17 +239,19 @@ class RingWalk {
       const VirtualTime arrival = faults.arrival_on(hop, fate, departure, takes);
       is_broken = arrival == kNever && fate.lost;
     }
-    const bool has_fault = fate.lost || fate.duplicated || fate.delay() > fate.jitter;
+    const bool has_fault = fate.lost || fate.duplicated || fate.delay() > fate.jitter;  // Jitter alone is no fault.
     if (has_fault) attempt_.faults.emplace_back(departure, fate);
     if (!fate.lost) return fate;
 
-    // A broken piece stops at the first cut. Any other lost piece stops at its departure.
+    // Find the piece's last retransmission, and the first cut from then on.
     const VirtualTime last_sent = later(departure, fate.retransmission_delay);
     const network::FirstCut next_cut = faults.first_cut(hop, last_sent);
+    // A broken piece stops at the first cut after its departure. Any other lost piece stops at its departure.
     const VirtualTime stops = is_broken ? faults.first_cut(hop, departure).time : departure;
-    if (stops >= attempt_.loss.stops) return fate;
+    if (stops >= attempt_.loss.stops) return fate;  // Another piece was lost no later.
 
-    // Count the steps of the earlier phases in full, and those of this phase by how far the piece has come.
+    // Record the loss, with the steps done until then. Those of earlier phases count in full, and those of this phase
+    // by the share of the piece that was carried. In a plain ring, streams() is 1, so each step is a phase.
     const double carried = is_broken ? network::carried_share(departure, later(departure, takes), stops) : 1;
     const std::uint64_t steps_of_earlier_phases = step - step % streams();
     const double steps_done = static_cast<double>(steps_of_earlier_phases) + carried * static_cast<double>(streams());
@@ -263,10 +269,10 @@ class RingWalk {
   KnownStreams& known_;
   const RingPattern& pattern_;
   const RingStart& start_;
-  std::size_t count_;  // of the members
-  bool has_faults_;
-  std::vector<double> bytes_;
-  std::vector<double> pause_s_;
+  std::size_t count_;                     // of the members
+  bool has_faults_;                       // of messages between miners
+  std::vector<double> bytes_;             // [members] the size of an update; all are equal
+  std::vector<double> pause_s_;           // [members] as in TcpConnections, or empty
   std::vector<std::uint32_t> positions_;  // 0, 1, …, count_ − 1
   std::vector<network::PeerLink> links_;
   std::vector<network::RingHop> hops_between_regions_;

@@ -4,7 +4,7 @@
 /// In each *step*, every member sends one *piece* of an update to the member at a certain *distance* after it in the
 /// ring. In an exchange from all to all, a member has a *stream* to each other member, and the steps for all distances
 /// run at once, as one *phase*. The *crossings* of a step count its hops into each region. The *fate* of a piece says
-/// how the network's faults affect it.
+/// how the network's faults affect it. A *cut* is a period in which no message passes a hop.
 ///
 /// A ring connects the miners in the order of their indices, but keeps the miners of each region together.
 /// stages/reduce_updates.hpp says how a broken ring starts again. The updates of the members that it leaves out are
@@ -29,7 +29,7 @@ struct RingStart {
   std::vector<MinerIndex> miners{};
   std::vector<double> ready_s{};  ///< [members] after `origin`
   VirtualTime origin{};
-  std::span<const double> other_crossings{};  ///< as for RegionHops::of_step
+  std::span<const double> other_crossings{};  ///< [regions] of other rings, which share the regions' links
   Round round = 0;
   std::uint64_t attempt = 0;  ///< from 0; it keys the faults with the round
 };

@@ -19,11 +19,12 @@ struct RingPattern {
 /// other rules need whole updates, and so do the members of a gossip group. \pre The exchange has rings.
 [[nodiscard]] inline RingPattern ring_pattern(const ExchangeConfig& exchange, const aggregation::Aggregator& rule) {
   RingPattern pattern{.rules = exchange.pattern.make()->ring_rules().value_or(network::RingRules{})};
-  if (rule.is_weighted_mean()) return pattern;
+  if (rule.is_weighted_mean()) return pattern;  // The exchange's own rules fit the mean.
   const bool is_coordinate_wise = dynamic_cast<const aggregation::CoordinateMedian*>(&rule) != nullptr ||
                                   dynamic_cast<const aggregation::TrimmedMean*>(&rule) != nullptr ||
                                   dynamic_cast<const aggregation::ClosestToMedian*>(&rule) != nullptr;
   pattern.sends_slices = is_coordinate_wise && exchange.is_all_reduce();
+  // With slices, the pieces have the sizes of partial sums (`adds_up`). Otherwise each piece is a whole update.
   pattern.rules.adds_up = pattern.sends_slices;
   return pattern;
 }

@@ -37,8 +37,8 @@ struct TreeRule::CombinedLevel {
   Level next;                          ///< Their results are the updates of the next level.
   std::vector<std::size_t> result_of;  ///< [updates] the update of `next` that contains each
   std::vector<double> share_of;        ///< [updates] the share of each that its parent has used
-  bool knows_shares = true;
-  std::string refusal;  ///< empty if all parents have a result
+  bool knows_shares = true;            ///< `share_of` is valid: it was asked for, and each parent has reported it
+  std::string refusal;                 ///< empty if all parents have a result
 };
 
 aggregation::Aggregate TreeRule::combine(LocalRules& parents, const Checked& updates, const Level& level,
@@ -89,9 +89,10 @@ TreeRule::CombinedLevel TreeRule::combine_level(LocalRules& parents, const Check
   Matrix& results = outcome.next.results;
   results.columns = updates.rows.columns();
 
+  // Group the updates by their parent, and let each parent combine its group.
   const auto parent_of_input = [&](std::size_t input) { return level.parent[input]; };
   for_each_group(count, parent_of_input, [&](std::span<const std::size_t> inputs) {
-    if (!outcome.refusal.empty()) return;
+    if (!outcome.refusal.empty()) return;  // An earlier parent has refused.
     interruption_point();
     const aggregation::Aggregate combined = combine(parents, updates, level, inputs);
     outcome.refusal = combined.refusal;
@@ -111,7 +112,7 @@ TreeRule::CombinedLevel TreeRule::combine_level(LocalRules& parents, const Check
     results.data.insert(results.data.end(), combined.result.begin(), combined.result.end());
     ++results.rows;
     const std::uint32_t sender = level.parent[inputs.front()];
-    const std::uint32_t receiver = is_coordinator ? 0 : tree.parent_of(sender);
+    const std::uint32_t receiver = is_coordinator ? 0 : tree.parent_of(sender);  // Nobody reads the coordinator's 0.
     outcome.next.add(result_row, tree_sum(weights), sender, receiver);
   });
   return outcome;
@@ -122,18 +123,17 @@ void TreeRule::do_aggregate(const Checked& updates, aggregation::Memory& memory,
   const network::TreeNetwork& tree = *setup_.tree;
   LocalRules parents{*setup_.rule, updates, memory};
 
-  // The lowest level has the miners' valid updates.
+  // The lowest level has the miners' valid (`live`) updates.
   Level level;
   for (const std::size_t row : updates.live) {
     const MinerIndex miner = updates.senders[row];
     level.add(row, updates.weights[row], miner, tree.parent_of_miner(miner));
   }
 
-  // Follow each of them up the tree. `part_of` has the update of the current level that contains it, and `used` has
-  // the share of it that is left.
-  std::vector<std::size_t> part_of(updates.live.size());
+  // Follow each of these updates up the tree.
+  std::vector<std::size_t> part_of(updates.live.size());  // [valid updates] the update of `level` that contains it
   std::iota(part_of.begin(), part_of.end(), std::size_t{0});
-  std::vector<double> used(updates.weights.size());
+  std::vector<double> used(updates.weights.size());  // [all updates] the share that the parents so far have used
   for (const std::size_t row : updates.live) used[row] = 1;
   bool knows_shares = true;
 
