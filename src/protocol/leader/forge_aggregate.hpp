@@ -10,16 +10,19 @@
 
 namespace stakemine::protocol {
 
-/// The attack sees the aggregate as its own update and as the only honest one. \return whether a number has changed.
+/// Lets the attack change `aggregate`, which it sees as its own update and as the only honest one.
+/// \param last_aggregate is that of the round before. \return whether a number has changed.
 inline bool forge_aggregate(const adversary::Behavior& attack, adversary::Sender sender,
                             std::span<const double> last_aggregate, std::vector<double>& aggregate) {
   const std::vector<double> honest = aggregate;
   const double weight = 1;
-  // No aggregation rule follows, so an attack that tries the rule gets back what it has sent.
+  // Some attacks try out the aggregation rule. No rule follows here, so give them one that returns its input.
   const auto unchanged = [](std::span<const double> sent) {
     return std::optional{std::vector<double>(sent.begin(), sent.end())};
   };
-  adversary::HonestView view{{honest.data(), 1, honest.size()}, {&weight, 1}, unchanged};
+  const ConstMatrix honest_updates{.data = honest.data(), .rows = 1, .columns = honest.size()};
+  const std::span<const double> weights{&weight, 1};
+  adversary::HonestView view{honest_updates, weights, unchanged};
   view.remember(last_aggregate);
   attack.forge(view, sender, aggregate);
   return aggregate != honest;

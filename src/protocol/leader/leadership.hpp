@@ -36,7 +36,8 @@ struct LedRound {
   bool is_committed = false;
 
   [[nodiscard]] bool has_leader_at(VirtualTime now) const { return leader && now < fails; }
-  /// Whether a further attempt to commit the aggregate makes sense.
+  /// Whether a further attempt to commit the aggregate makes sense. That needs a proposal and a leader. A refuted
+  /// aggregate gets only one attempt.
   [[nodiscard]] bool may_vote(std::uint64_t failed_attempts, VirtualTime now) const {
     return !opinions.empty() && has_leader_at(now) && (failed_attempts == 0 || !is_refuted);
   }

@@ -11,7 +11,8 @@ std::optional<Request> LedStage::begin(RoundState& round, engine::Context& conte
 }
 
 std::optional<Duration> LedStage::respond(RoundState& round, std::size_t target, VirtualTime now) {
-  // A node does not get a message after the leader has failed. Drop the message only if a timeout ends the request.
+  // Drop a message that would cross the network after the leader has failed. Do so only if the request has a timeout,
+  // because it would otherwise wait for ever for the response.
   const bool has_leader_failed = now >= leadership_.round.fails;
   if (has_leader_failed && round.request.timeout && engine::requests_travel(round.request.travelling))
     return std::nullopt;
@@ -37,6 +38,7 @@ std::optional<Request> LedStage::on_responses(RoundState& round, const engine::R
 std::optional<Request> LedStage::pass_on(std::optional<Request> request, RoundState& round, engine::Context& context) {
   const VirtualTime now = context.now();
   if (!leadership_.round.has_leader_at(now)) return end_without_leader(request, round, context);
+  // If the leader is going to fail, let a request that waits for a timer or for responses end when it is given up.
   const bool waits = request && (request->timeout || !request->targets.empty());
   if (waits && leadership_.given_up_at() != kNever) {
     const Duration until_given_up = leadership_.given_up_at() - now;
@@ -49,7 +51,8 @@ std::optional<Request> LedStage::end_without_leader(std::optional<Request> reque
                                                     engine::Context& context) {
   bool has_skipped_timer = false;
   while (request) {
-    // Skip only one timer. A stage that sets its timer again waits for something else, such as the return of a miner.
+    // End the stage's first timer like any request, but return a second one, which must really be waited for. A stage
+    // that sets its timer again waits for something else, such as the return of a miner.
     const bool is_timer = request->targets.empty() && request->conversation == nullptr;
     if (is_timer && has_skipped_timer) break;
     if (is_timer) has_skipped_timer = true;

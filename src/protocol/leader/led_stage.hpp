@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Wraps a stage that is the leader's job. Without a leader, the stage is left out. Once the leader has failed, it
-/// sends and receives nothing, and the nodes stop their work when they give it up.
+/// sends and receives nothing, and the nodes stop their work when they give it up, one timeout later.
 #pragma once
 
 #include "stakemine/protocol/round_state.hpp"

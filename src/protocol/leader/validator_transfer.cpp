@@ -12,8 +12,8 @@
 namespace stakemine::protocol {
 
 Request ValidatorTransfer::begin(std::vector<Delivery> deliveries, VirtualTime now, IsEnough is_enough) {
-  // Give transfers their own range of tags. A tag determines the faults of its request, so the votes then keep the
-  // faults that they have without leaders.
+  // Number the request in a range of tags that only transfers use. A tag determines the faults of its request, so
+  // transfers must not shift the tags of the votes.
   constexpr std::uint64_t kTransferTag = kVoteTag | (kVoteTag >> 1);
   ++leadership_.transfers;
   const std::uint64_t tag = kTransferTag | leadership_.transfers;
@@ -27,7 +27,8 @@ Request ValidatorTransfer::begin(std::vector<Delivery> deliveries, VirtualTime n
   first_break_ = kNever;
   leader_is_cut_ = kNever;
 
-  // Find the next time at which the leader is cut off from the hub.
+  // Find the next time at which the leader is cut off from the hub's side (the empty end). Ignore a cut that is already
+  // under way.
   network::MessageFaults* const messages = parts_.setup.messages;
   if (messages != nullptr && leadership_.round.leader) {
     const network::MessageEnd leader = messages->end_of(parts_.population.size() + *leadership_.round.leader);
@@ -41,10 +42,10 @@ Request ValidatorTransfer::begin(std::vector<Delivery> deliveries, VirtualTime n
     look_up_faults(delivery, tag, now);
     if (delivery.is_awaited()) ++awaited_;
   }
-  static constexpr std::uint64_t kNoResponse[] = {0};
+  static constexpr std::uint64_t kEmptyResponses[] = {0};  // One size stands for all targets.
   return {.targets = targets_,
           .bytes = bytes_,
-          .response_bytes = kNoResponse,
+          .response_bytes = kEmptyResponses,
           .timeout = time_limit(),
           .tag = tag,
           .travelling = engine::Travelling::requests,
@@ -58,9 +59,12 @@ void ValidatorTransfer::look_up_faults(Delivery& delivery, std::uint64_t tag, Vi
   delivery.responds = kNever;
   delivery.carried_bytes = 0;
 
-  // The message counts as lost if the faults alone delay it by more than the timeout.
+  // Find when the last attempt to send the message leaves. That is when it would arrive if its transfer took no time.
   const std::uint32_t node = parts_.population.size() + delivery.validator;
-  const auto last_attempt = [&] { return parts_.faults.carry(node, network::Direction::to_node, tag, now, {}); };
+  const auto last_attempt = [&] {
+    return parts_.faults.carry(node, network::Direction::to_node, tag, now, Duration{0});
+  };
+  // The message counts as lost if the faults alone delay it by more than the timeout.
   delivery.is_lost = last_attempt() > later(now, leadership_.timeout);
   delivery.is_down = parts_.faults.fails_at(node, now) <= now;
 
@@ -87,7 +91,7 @@ bool ValidatorTransfer::is_met_by(std::uint64_t index) {
   // The request is also complete if all transfers that it still waits for were cut at least a timeout ago.
   const VirtualTime now = delivery.responds;
   const auto is_given_up = [&](VirtualTime breaks) { return later(breaks, leadership_.timeout) <= now; };
-  if (!is_given_up(first_break_)) return false;
+  if (!is_given_up(first_break_)) return false;  // Then none is given up yet.
   return std::ranges::all_of(deliveries_, [&](const Delivery& other) {
     const bool is_outstanding = other.is_awaited() && !other.has_responded;
     return !is_outstanding || is_given_up(other.breaks);
@@ -98,10 +102,10 @@ VirtualTime ValidatorTransfer::last_break() const {
   if (first_break_ == kNever) return kNever;
   const network::Network* const links = parts_.setup.links ? parts_.setup.links() : nullptr;
 
-  // Compute two upper bounds. `serial_end` is when all deliveries would be done or cut if they ran one after another.
-  // Transfers that share links end no later than that. `last_cut` is the latest cut of an awaited delivery, plus the
-  // time for its work.
+  // Compute two upper bounds. The first is when all deliveries would be done or cut if they ran one after
+  // another. Transfers that share links end no later.
   VirtualTime serial_end = sent_;
+  // The second is the latest cut of an awaited delivery, plus the time for its work.
   VirtualTime last_cut = sent_;
   for (const Delivery& delivery : deliveries_) {
     const Duration alone = time_alone(delivery, links);
@@ -124,15 +128,16 @@ Duration ValidatorTransfer::time_alone(const Delivery& delivery, const network::
 
   // The network model gives no time, so count only the validator's link.
   const auto bytes = static_cast<double>(delivery.bytes);
-  const double transmission_s = own_link_s(parts_.population, parts_.setup.tcp, node, {bytes});
+  const double transmission_s = own_link_s(parts_.population, parts_.setup.tcp, node, {.to_node = bytes});
   return duration_from_seconds(parts_.population.latency_s[node] + transmission_s);
 }
 
 std::optional<Duration> ValidatorTransfer::time_limit() const {
-  if (awaited_ == 0) return leadership_.timeout;
-  if (parts_.setup.messages == nullptr) return std::nullopt;
+  if (awaited_ == 0) return leadership_.timeout;              // Each validator is down, or its message is lost.
+  if (parts_.setup.messages == nullptr) return std::nullopt;  // Messages have no faults.
 
-  // A transfer also counts as broken if it is slower than any real link, so that no fault can block the run.
+  // Find the time by which all deliveries would be done one after another, even on a link slower than any real one. A
+  // transfer that lasts longer counts as broken, so that no fault can block the run.
   constexpr double kMinBytesPerSecond = 10;
   constexpr double kLongestS = 1e8;
   double longest_s = 2 * seconds(leadership_.timeout);
@@ -146,7 +151,7 @@ std::optional<Duration> ValidatorTransfer::time_limit() const {
   return later(breaks, leadership_.timeout) - sent_;
 }
 
-// The response does not travel. It only marks the end of the transfer, so a validator that is down has one too.
+// Every delivery responds, even to a validator that is down: the response is no message, and only marks the end.
 Duration ValidatorTransfer::respond(std::size_t target, VirtualTime now) {
   Delivery& delivery = deliveries_[target];
   const WorkTimes times = parts_.faults.work(miner_of(targets_[target]), sent_, now, delivery.work);
@@ -175,7 +180,8 @@ std::span<const ValidatorTransfer::Delivery> ValidatorTransfer::end(const engine
       delivery.carried_bytes = share * static_cast<double>(delivery.bytes);
     }
 
-    // The message is lost if it has not arrived, or only after the leader was cut off, unless its validator is down.
+    // Count the message as lost if it has not arrived, or has arrived after the leader was cut off. If the validator is
+    // down, that is the cause instead.
     const bool was_cut = !delivery.is_done && delivery.responds > leader_is_cut_;
     delivery.is_lost = (!has_arrived || was_cut) && !delivery.is_down;
     if (!has_arrived) delivery.is_done = false;
@@ -191,6 +197,8 @@ bool ValidatorTransfer::is_up(std::uint32_t validator, VirtualTime now) const {
 
 std::uint64_t ValidatorTransfer::state_bytes() const {
   const Workload& workload = parts_.workload;
+  // A round exchanges one fragment of the model. Its size is that of an assignment without shards, or that of an
+  // uncompressed update if that is larger.
   const std::uint64_t fragment_bytes = std::max(workload.assignment_bytes({}), workload.uncompressed_update_bytes());
   return fragment_bytes * parts_.setup.exchange.fragments;
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Sends large messages to validators, and waits until they have worked on them. No timeout limits such a transfer,
 /// because its receiver sees it progress. Nobody waits for a validator that is down, or whose message is lost. A
-/// transfer that is cut is given up after the leader's timeout.
+/// transfer *breaks* at a *cut*, a period in which no message passes. It is given up one leader's timeout later.
 #pragma once
 
 #include "protocol/run_parts.hpp"
@@ -25,10 +25,10 @@ class ValidatorTransfer final : private engine::WaitCondition {
     bool is_check = false;
     bool is_down = false;           ///< the validator had crashed or left when the message was sent
     bool is_lost = false;           ///< the message does not reach the validator in time
-    bool is_done = false;           ///< valid after end(), like the next one
-    double carried_bytes = 0;       ///< of a message that the end of the wait has cut off
+    bool is_done = false;           ///< the validator has got the message and done the work; final after end()
+    double carried_bytes = 0;       ///< the part that has arrived, if the wait has ended first; set by end()
     VirtualTime breaks = kNever;    ///< when the validator is first cut off
-    VirtualTime responds = kNever;  ///< if the message has arrived
+    VirtualTime responds = kNever;  ///< when the delivery ends, if its message has arrived
     bool has_responded = false;
 
     [[nodiscard]] bool is_awaited() const { return !is_down && !is_lost; }
@@ -65,6 +65,7 @@ class ValidatorTransfer final : private engine::WaitCondition {
   /// Returns how long the delivery's message takes without other traffic. \param links may be null.
   [[nodiscard]] Duration time_alone(const Delivery& delivery, const network::Network* links) const;
 
+  // Among the nodes, the validators follow the miners: validator v is the node `population.size() + v`.
   RunParts& parts_;
   Leadership& leadership_;
   std::vector<Delivery> deliveries_;
@@ -73,8 +74,8 @@ class ValidatorTransfer final : private engine::WaitCondition {
   std::size_t awaited_ = 0;  // the awaited deliveries that have not responded yet
   IsEnough is_enough_;
   VirtualTime sent_{};
-  VirtualTime first_break_ = kNever;    // of the awaited deliveries
-  VirtualTime leader_is_cut_ = kNever;  // Nothing that arrives later has passed.
+  VirtualTime first_break_ = kNever;    // the earliest `breaks` of the awaited deliveries
+  VirtualTime leader_is_cut_ = kNever;  // when the leader is cut off from the hub; later arrivals do not count
 };
 
 }  // namespace stakemine::protocol
