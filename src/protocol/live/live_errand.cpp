@@ -36,6 +36,7 @@ void LiveErrand::run(Workload& workload, const std::function<void(Step)>& on_ste
 
 void LiveErrand::save_memory(Workload& workload) {
   auto* const model = as_model_workload(workload);
+  // Save nothing if computing leaves the miner unchanged, or if the workload is no model, which alone can save a miner.
   if (!workload.compute_has_effects() || model == nullptr) return;
   Archive saved;
   const bool is_saved = model->serialize_miner(node, saved);
@@ -44,7 +45,7 @@ void LiveErrand::save_memory(Workload& workload) {
 
 void LiveErrand::undo(Workload& workload) const {
   if (!memory_before) return;
-  Archive saved{std::string_view{*memory_before}};
+  Archive saved{std::string_view{*memory_before}};  // An archive that is made from bytes loads them.
   as_model_workload(workload)->serialize_miner(node, saved);
 }
 
@@ -55,15 +56,15 @@ void LiveErrand::compute_again(Workload& workload) {
 
 void LiveErrand::compute_unless_cancelled(Workload& workload) {
   save_memory(workload);
-  // Let a cancellation interrupt the computation only if that can be undone. A computation that stops halfway must
-  // leave no trace in its miner's memory.
+  // Let `is_cancelled` interrupt the computation only if that can be undone, because it must leave no trace in its
+  // miner's memory. Otherwise keep the flag that already interrupts this thread.
   const bool can_be_undone = memory_before || !workload.compute_has_effects();
   const Interruptible scope{can_be_undone ? &is_cancelled : Interruptible::flag()};
   try {
     compute(values);
     has_computed = true;
   } catch (const Interrupted&) {
-    if (!is_cancelled) throw;
+    if (!is_cancelled) throw;  // Something else has interrupted the thread.
     undo(workload);
   }
 }
@@ -71,7 +72,7 @@ void LiveErrand::compute_unless_cancelled(Workload& workload) {
 bool LiveErrand::withdraw() {
   // Drop the errand if no node has claimed it yet.
   if (State expected = State::waiting; state.compare_exchange_strong(expected, State::dropped)) return false;
-  state.wait(State::serving);
+  state.wait(State::serving);  // This blocks for as long as the node is in that state.
   return true;
 }
 

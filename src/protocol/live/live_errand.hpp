@@ -32,19 +32,20 @@ struct LiveErrand {
   // Written by the coordinator:
   std::uint64_t id = 0;
   std::optional<std::uint32_t> leader;  ///< the node that has sent it, if the network has leaders and faults
+  /// When the request was sent, when it left the coordinator's queue, and when it reached the node.
   VirtualTime sent{}, departed{}, began{};
   VirtualTime done = kNever;             ///< when the work ended; kNever if the wait ended before that was known
   std::uint8_t copies = 0, replies = 0;  ///< of the request: those in the node's mailbox so far, and those handled
   std::uint8_t responses = 0;            ///< copies that have arrived
   std::int64_t posted_ns = 0;            ///< real time at which it reached the node's mailbox
-  bool is_collected = false;
-  bool is_under_way = false;  ///< a response may still arrive
+  bool is_collected = false;             ///< the coordinator has taken over what the node has written
+  bool is_under_way = false;             ///< a response may still arrive
   std::atomic<bool> is_cancelled{false};
 
   // Written by the node. The coordinator reads them once the state is `finished`.
-  std::int64_t started_ns = 0;  ///< real time at which a thread took it; also valid after withdraw()
-  std::optional<Duration> busy;
-  std::vector<double> values;
+  std::int64_t started_ns = 0;   ///< real time at which a thread took it; also valid after withdraw()
+  std::optional<Duration> busy;  ///< the result of `serve`
+  std::vector<double> values;    ///< the result of `compute`
   bool has_computed = false;
   std::optional<std::string> memory_before;  ///< of the miner, if computing changes it and it can be saved
   std::exception_ptr failure;

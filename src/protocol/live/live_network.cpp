@@ -41,7 +41,7 @@ LiveNetwork::LiveNetwork(RunParts& parts, TimerQueue& timers, std::function<void
       on_stop_(parts.setup.real_time->stop, [this] { abandon(); }) {}
 
 Duration LiveNetwork::link_time(const LiveErrand& errand, network::Direction direction) const {
-  if (!parts_.setup.real_time->spends_time()) return {};
+  if (!parts_.setup.real_time->spends_time()) return {};  // The run does not simulate the times of links.
   Population::LinkBytes bytes{};
   if (direction == network::Direction::to_node) {
     bytes.to_node = static_cast<double>(errand.bytes);
@@ -53,26 +53,29 @@ Duration LiveNetwork::link_time(const LiveErrand& errand, network::Direction dir
 }
 
 LiveNetwork::Passage LiveNetwork::carry(const LiveErrand& errand, network::Direction direction, VirtualTime departure) {
-  if (!live_message_travels(errand, direction)) return {departure};
+  if (!live_message_travels(errand, direction)) return {.arrival = departure};
   const RealTime& time = *parts_.setup.real_time;
   const Duration takes = link_time(errand, direction);
   network::MessageFaults* const faults = parts_.setup.messages;
-  if (faults == nullptr) return {later(departure, takes)};
+  if (faults == nullptr) return {.arrival = later(departure, takes)};
   network::MessageFate fate = faults->fate(errand.node, direction, errand.tag, departure);
   if (!time.spends_time()) fate.jitter = {};
   const VirtualTime arrival = faults->arrival_on(faults->hop_of(errand.node), fate, departure, takes);
-  if (!fate.plain()) (*time.tallies)[errand.tag].count(fate);
-  return {arrival, static_cast<std::uint8_t>(fate.duplicated ? 2 : 1)};
+  const bool has_fault = !fate.plain();
+  if (has_fault) (*time.tallies)[errand.tag].count(fate);
+  return {.arrival = arrival, .copies = static_cast<std::uint8_t>(fate.duplicated ? 2 : 1)};
 }
 
 void LiveNetwork::send_all(std::span<const Handle> errands, const network::SendingOrder& order) {
+  // All requests depart now, unless the coordinator's queue sends them one after another.
   std::vector<VirtualTime> departures(errands.size(), timers_.now());
   if (has_queue() && requests_travel(errands.front()->travelling)) queue_.send_all(timers_.now(), order, departures);
-  // Begin at another errand in each call, by moving on by the golden ratio. Threads serve the requests in the order in
-  // which they leave, so the same nodes would otherwise always wait.
+
+  // Choose the first errand. Its position in the list, as a share, moves on by the golden ratio in each call. Threads
+  // serve the requests in the order in which they leave, so the same nodes would otherwise always wait.
   constexpr int kShareBits = 32;  // A share is a fraction of 2^32.
   constexpr std::uint64_t kShareMask = 0xFFFFFFFF;
-  constexpr std::uint64_t kGoldenStep = 0x9E3779B9;
+  constexpr std::uint64_t kGoldenStep = 0x9E3779B9;  // 0.618 of 2^32
   if (errands.size() > 1) first_share_ = (first_share_ + kGoldenStep) & kShareMask;
   const std::size_t first = (first_share_ * errands.size()) >> kShareBits;
   for (std::size_t step = 0; step < errands.size(); ++step) {
@@ -89,6 +92,8 @@ void LiveNetwork::depart(const Handle& errand, VirtualTime departure) {
   if (parts_.setup.messages != nullptr) errand->leader = parts_.setup.messages->leader();
   QueueTimes* const times = parts_.setup.real_time->queue_times;
   if (times != nullptr && has_queue()) times->note_request(errand->node, errand->tag, departure - errand->sent);
+
+  // Schedule the delivery. For a lost request, `at(kNever)` does nothing.
   const Passage passage = carry(*errand, network::Direction::to_node, departure);
   errand->is_under_way = passage.arrival != kNever;
   if (passage.arrival == errand->sent) {
@@ -108,6 +113,7 @@ void LiveNetwork::deliver_at_once() {
 
 void LiveNetwork::deliver(const Handle& errand, const Passage& passage) {
   errand->began = passage.arrival;
+  // Call `serve` here if it must run on the coordinator's thread.
   if (!errand->is_served_by_node && !errand->is_cancelled) errand->busy = errand->serve(passage.arrival);
   errand->copies = passage.copies;
   errand->posted_ns = now_ns();
@@ -128,11 +134,12 @@ bool LiveNetwork::take_reply(std::uint64_t id, VirtualTime finished) {
   if (is_first && !errand->is_cancelled) respond(errand, finished);
   ++errand->replies;
   if (errand->replies > 1) ++provoked_.duplicates;
-  if (errand->replies < errand->copies) return true;
+  if (errand->replies < errand->copies) return true;  // The reply to another copy will follow.
 
   // Forget the errand. The node has handled all copies of the request, and so refers to it no more.
   show_delivery(*errand, network::Direction::to_node, errand->began);
-  if (errand->is_cancelled && errand->done == kNever) ++provoked_.late;
+  const bool was_cancelled_before_done = errand->is_cancelled && errand->done == kNever;
+  if (was_cancelled_before_done) ++provoked_.late;
   const std::lock_guard lock{mutex_};
   posted_.erase(id);
   return true;
@@ -141,17 +148,17 @@ bool LiveNetwork::take_reply(std::uint64_t id, VirtualTime finished) {
 void LiveNetwork::respond(const Handle& errand, VirtualTime finished) {
   const std::optional<Duration> busy = errand->busy;
   errand->is_under_way = false;
-  if (!busy) return;
-  // The response is ready when both the real and the simulated work are done.
+  if (!busy) return;  // The node does not respond.
+  // The response is ready when both the real and the simulated work are done. The latter takes at least one tick.
   const VirtualTime simulated_end = later(errand->began, std::max(*busy, Duration{1}));
   const VirtualTime ready = std::max(finished, simulated_end);
-  // Apply the node's outages only to a response that travels. Any other only marks the end of a transfer, also to a
-  // node that is down.
+  // Let the node's outages delay or prevent a response that crosses the network. Any other response only marks the end
+  // of a transfer, and so comes even from a node that is down.
   const bool travels = responses_travel(errand->travelling);
-  errand->done = travels ? parts_.faults.work(errand->node, errand->sent, ready, {}).done : ready;
-  if (errand->done == kNever) return;
+  errand->done = travels ? parts_.faults.work(errand->node, errand->sent, ready, Duration{0}).done : ready;
+  if (errand->done == kNever) return;  // The node has failed.
   const Passage passage = carry(*errand, network::Direction::to_hub, errand->done);
-  const VirtualTime arrival = std::max(passage.arrival, timers_.reached());
+  const VirtualTime arrival = std::max(passage.arrival, timers_.reached());  // No timer may lie in the past.
   // Drop the response if the node fails before it has arrived.
   if (travels && parts_.faults.fails_at(errand->node, errand->sent) < arrival) return;
   errand->is_under_way = arrival != kNever;
@@ -170,13 +177,15 @@ void LiveNetwork::receive_copy(const Handle& errand, const Passage& passage, Vir
 }
 
 void LiveNetwork::queue_response(const Handle& errand, VirtualTime arrival) {
-  // Skip the queue if the response costs no time. As in virtual time, only the asynchronous coordinator spends time on
-  // a response for which it no longer waits.
+  // Hand the response over at once if it costs the coordinator no time. A cancelled one costs none, except in an
+  // asynchronous run.
   const bool is_ignored = errand->is_cancelled && !parts_.setup.protocol.is_asynchronous();
   if (!has_queue() || is_ignored || !responses_travel(errand->travelling)) {
     hand_over(*errand, arrival);
     return;
   }
+
+  // Put the response into the queue. `times` keeps the statistics of the queue, if the run wants them.
   QueueTimes* const times = parts_.setup.real_time->queue_times;
   if (times != nullptr) times->note_response(errand->node, errand->tag, arrival);
   network::QueueDepth* const depth = times != nullptr ? &times->depth() : nullptr;
@@ -254,6 +263,7 @@ void LiveNetwork::cancel(const Handle& errand) {
   }
   replay_serving(*errand);
   if (recording_ != nullptr) {
+    // Record the node's busy time, which a replay must get again. The maximum stands for "does not respond".
     const Duration busy = errand->busy.value_or(Duration::max());
     recording_->witness({Recording::Kind::busy, errand->node, static_cast<std::uint64_t>(busy.count())});
   }
@@ -264,8 +274,11 @@ void LiveNetwork::note_wait_for_thread(const LiveErrand& errand) const {
   const bool is_miner = errand.node < parts_.population.size();
   if (!is_miner) return;
   Duration delay{};
-  if (!replays() && errand.copies > 0) {
-    const std::int64_t waited_until_ns = errand.started_ns != 0 ? errand.started_ns : now_ns();
+  const bool was_posted = errand.copies > 0;
+  if (!replays() && was_posted) {
+    // Measure the wait from the mailbox to a thread, and convert it to the seconds of the config.
+    const bool has_started = errand.started_ns != 0;
+    const std::int64_t waited_until_ns = has_started ? errand.started_ns : now_ns();
     const Duration real_wait{waited_until_ns - errand.posted_ns};
     const Duration wait = duration_from_seconds(seconds(real_wait) / parts_.setup.real_time->factor());
     // Count the wait only as far as the errand has outlasted its simulated work, which goes on during the wait.

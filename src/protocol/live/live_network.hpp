@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Carries errands between the coordinator and the nodes on real threads. It delays, loses and duplicates messages with
 /// the same draws as in virtual time. In a replay it runs the nodes' side itself.
+///
+/// A node's *reply* tells the coordinator's thread that it has handled a copy of a request. The *response* is the
+/// simulated message, which then still has to cross the network.
 #pragma once
 
 #include "network/message_queue.hpp"
@@ -36,7 +39,7 @@ class LiveNetwork {
   [[nodiscard]] bool take_reply(std::uint64_t id, VirtualTime finished);
   /// Ends the wait for an errand. Its computation stops as soon as it can, but may still run afterwards.
   void cancel(const Handle& errand);
-  /// After that, tells the critical path how much a wait for a thread has delayed the errand.
+  /// After cancel(), tells the critical path how much a wait for a thread has delayed the errand.
   void note_wait_for_thread(const LiveErrand& errand) const;
   /// Waits for the computations of cancelled errands, so that the workload may change.
   void settle();
@@ -47,6 +50,7 @@ class LiveNetwork {
   [[nodiscard]] bool has_busy_nodes() const { return !posted_.empty(); }
 
  private:
+  /// How a message crosses the network. It is lost if its arrival is kNever.
   struct Passage {
     VirtualTime arrival = kNever;
     std::uint8_t copies = 1;
@@ -65,9 +69,11 @@ class LiveNetwork {
   void receive_copy(const Handle& errand, const Passage& passage, VirtualTime arrival);
   /// Calls hand_over() when the coordinator's queue has handled the response.
   void queue_response(const Handle& errand, VirtualTime arrival);
+  /// Passes the response to LiveErrand::on_response.
   void hand_over(LiveErrand& errand, VirtualTime arrival);
   /// Describes a message whose last copy has been handled to Recording::on_delivery.
   void show_delivery(const LiveErrand& errand, network::Direction direction, VirtualTime arrival) const;
+  /// Whether the coordinator needs time for each message, so that messages wait for their turn.
   [[nodiscard]] bool has_queue() const { return queue_.message_time() > Duration{0}; }
   /// In a replay, calls `serve` for the node, at most once.
   void replay_serving(LiveErrand& errand) const;
@@ -83,10 +89,10 @@ class LiveNetwork {
   std::function<void(LiveErrand&)> post_;
   network::MessageQueue queue_;  // of the coordinator
   std::uint64_t errands_ = 0;
-  std::uint64_t first_share_ = 0;  // where the latest send_all() began, of 2^32
-  std::deque<std::pair<Handle, Passage>> at_once_;
-  std::vector<Handle> unsettled_;
-  ProvokedEvents provoked_;
+  std::uint64_t first_share_ = 0;                     // where the latest send_all() began, of 2^32
+  std::deque<std::pair<Handle, Passage>> at_once_;    // requests that wait for deliver_at_once()
+  std::vector<Handle> unsettled_;                     // cancelled errands whose computation may still run
+  ProvokedEvents provoked_;                           // counts for the stress test
   std::mutex mutex_;                                  // guards changes of the next member against abandon()
   std::unordered_map<std::uint64_t, Handle> posted_;  // errands to which a node may still refer
   std::stop_callback<std::function<void()>> on_stop_;

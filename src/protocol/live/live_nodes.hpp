@@ -34,7 +34,8 @@ class LiveNodes final : public engine::ActorGroup {
   [[nodiscard]] std::uint64_t overlapping() const { return overlapping_.load(std::memory_order_relaxed); }
 
  private:
-  /// Calls Recording::between_steps, and counts the computations that overlap. That call is no part of a computation.
+  /// Calls Recording::between_steps, and counts the computations that overlap. That call may hold the thread up, so
+  /// `computing_` falls before it and rises after it.
   void on_step(const LiveErrand& errand, LiveErrand::Step step) {
     if (step == LiveErrand::Step::after_computing) computing_.fetch_sub(1, std::memory_order_relaxed);
     if (recording_ != nullptr && recording_->between_steps)
@@ -47,7 +48,7 @@ class LiveNodes final : public engine::ActorGroup {
 
   Workload& workload_;
   const Recording* recording_;
-  std::atomic<int> computing_{0};
+  std::atomic<int> computing_{0};  // the computations that are running
   std::atomic<std::uint64_t> overlapping_{0};
 };
 

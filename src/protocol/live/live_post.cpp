@@ -42,7 +42,7 @@ engine::TimerId LivePost::set_deadline(Conversation& conversation, const Errand&
 
 void LivePost::take_response(Conversation& conversation, const Errand& errand, const LiveErrand& live,
                              VirtualTime arrival) {
-  if (live.is_cancelled) {
+  if (live.is_cancelled) {  // close() has already ended the wait.
     conversation.on_late_response(errand, *this, arrival);
     return;
   }
@@ -56,7 +56,9 @@ void LivePost::take_response(Conversation& conversation, const Errand& errand, c
 void LivePost::send(Conversation& conversation, std::span<const Errand> errands) {
   std::vector<LiveNetwork::Handle> handles;
   for (const Errand& errand : errands) handles.push_back(open(conversation, errand));
-  if (!errands.empty()) network_.send_all(handles, {errands.front().tag, conversation.tie_seed()});
+  if (errands.empty()) return;
+  const network::SendingOrder order{.request = errands.front().tag, .tie_seed = conversation.tie_seed()};
+  network_.send_all(handles, order);
 }
 
 Errand LivePost::close(Conversation& conversation, std::uint32_t slot) {
@@ -67,13 +69,14 @@ Errand LivePost::close(Conversation& conversation, std::uint32_t slot) {
   network_.cancel(ended.live);
   network_.note_wait_for_thread(live);
   ended.errand.really_done = live.done;
-  if (!live.compute) return ended.errand;
-  // Pass on the result if the node was done in time. Otherwise undo a real computation that has ended nevertheless: it
-  // may have been faster than the miner that it stands for.
-  if (live.done <= timers_.now()) {
+  if (!live.compute) return ended.errand;  // It has no result to pass on.
+
+  const bool was_done_in_time = live.done <= timers_.now();
+  if (was_done_in_time) {
     std::vector<double> values = std::exchange(live.values, {});
     conversation.take_values(ended.errand, values);
   } else if (live.is_collected && conversation.undoes_unfinished_work()) {
+    // The real thread has finished, but the simulated miner has not. Undo what the thread did to the miner's memory.
     live.undo(workload_);
   }
   return ended.errand;
@@ -89,7 +92,7 @@ void LivePost::remind(const Reminder& reminder) {
     awaited()->on_reminder(key, *this, now);
     end_if_complete(now);
   };
-  const VirtualTime due = std::max(reminder.due, timers_.reached());
+  const VirtualTime due = std::max(reminder.due, timers_.reached());  // No timer may lie in the past.
   reminders_.push_back(timers_.at(due, on_due));
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Carries conversations on real threads. The nodes compute on the pool.
+/// Carries conversations on real threads. The nodes compute on the pool. Post::awaited() is the conversation for whose
+/// end the coordinator waits. Each Errand has a LiveErrand (`live`), which the node's thread shares.
 #pragma once
 
 #include "stakemine/protocol/workload.hpp"
@@ -31,7 +32,8 @@ class LivePost final : public Post {
   void remind(const Reminder& reminder) override;
   [[nodiscard]] engine::Context& context() override { return context_; }
 
-  /// Call it after begin(): a conversation that has sent nothing gets no other event.
+  /// Sets a timer that ends the awaited conversation, if it is already complete. Call it after begin(), because a
+  /// conversation that has sent nothing gets no other event.
   void check_soon();
   /// Returns the traffic since the last call.
   [[nodiscard]] Traffic take_traffic() { return std::exchange(traffic_, {}); }
@@ -51,7 +53,7 @@ class LivePost final : public Post {
   [[nodiscard]] engine::TimerId set_deadline(Conversation& conversation, const Errand& errand);
   /// Passes a response to the conversation, and ends its errand if that is still open.
   void take_response(Conversation& conversation, const Errand& errand, const LiveErrand& live, VirtualTime arrival);
-  /// Ends the wait for an open errand, and returns it.
+  /// Ends the wait for an open errand, whether it was answered or not, and returns it.
   Errand close(Conversation& conversation, std::uint32_t slot);
 
   engine::Context& context_;

@@ -74,14 +74,17 @@ void LiveRun::receive(const engine::Message& message, engine::Context& context) 
   // Turn the message into an event of the recording: the tick of an alarm, or a node's reply.
   Recording::Entry event;
   if (message.origin == engine::Origin::timer) {
-    const bool is_current_alarm = message.time == alarm_.due;
+    const bool is_current_alarm = message.time == alarm_.due;  // and not one that was replaced
     if (is_current_alarm) alarm_for_ = kNever;
-    event.value = message.body.as<std::uint64_t>();
+    event = {.kind = Recording::Kind::tick, .value = message.body.as<std::uint64_t>()};  // The value is the due time.
   } else {
     const auto reply = message.body.as<LiveNodes::Reply>();
-    event = {Recording::Kind::reply, reply.errand, recorded_value(from_real(reply.finished))};
-    // Note the depth of the mailbox, unless the config has a delay_scale. The response then has yet to cross its link.
-    if (parts_.setup.real_time->pace == 0 || is_paced_by_test()) {
+    event = {
+        .kind = Recording::Kind::reply, .subject = reply.errand, .value = recorded_value(from_real(reply.finished))};
+    // Tell the critical path how many replies have waited in the mailbox at once. With a delay_scale, that says nothing
+    // about the responses, which have yet to cross their links.
+    const bool uses_delay_scale = parts_.setup.real_time->pace != 0 && !is_paced_by_test();
+    if (!uses_delay_scale) {
       mailbox_.add(reply.finished, context.now());
       parts_.path.note_depth(mailbox_.take(reply.finished));
     }
@@ -104,7 +107,8 @@ void LiveRun::handle(const Recording::Entry& event) {
       recording_->differs_in_course();
     }
   }
-  // Run the actions only up to the time of the event, so that no deadline overtakes the replies in the mailbox.
+  // Run the actions that are due by the event's time, or by that of the last action if that is later. Do not run them
+  // up to the present, because a deadline could then overtake the replies in the mailbox.
   while (!has_stopped_ && timers_.next() <= std::max(time, timers_.reached())) {
     timers_.run_next();
     if (!has_stopped_) network_.deliver_at_once();
@@ -130,6 +134,8 @@ void LiveRun::set_alarm() {
   const bool has_skipped = skip_idle_time(next);
   const bool is_alarm_early_enough = !has_skipped && next >= alarm_for_;
   if (is_alarm_early_enough) return;
+
+  // Replace the alarm. Its message carries the due time in the seconds of the config, and its kind has no meaning.
   if (alarm_for_ != kNever) engine_->cancel(alarm_);
   const VirtualTime present = from_real(engine_->now());
   const VirtualTime due = std::max(next, present);
@@ -144,7 +150,7 @@ void LiveRun::before_stage() {
   // Read the clock. A replay takes the reading from the recording.
   std::uint64_t reading = 0;
   if (engine_ != nullptr) reading = recorded_value(from_real(engine_->now()));
-  if (recording_ != nullptr) reading = recording_->decide({Recording::Kind::clock, 0, reading});
+  if (recording_ != nullptr) reading = recording_->decide({.kind = Recording::Kind::clock, .value = reading});
   timers_.catch_up(recorded_time(reading));
 }
 
@@ -157,17 +163,20 @@ engine::Sent LiveRun::send(engine::ActorId /*target*/, std::uint32_t /*kind*/, c
 void LiveRun::scatter(const engine::ScatterRequest& /*request*/) {
   Request& request = round_.request;
   const RealTime& time = *parts_.setup.real_time;
-  // Convert a deadline in real seconds to the seconds of the config.
-  const bool is_in_real_seconds = (request.tag & kStageTag) == kRatingTag && !time.paces_rating_deadline;
+  // Convert the deadline of a rating to the seconds of the config, if it is given in real seconds.
+  const bool asks_for_ratings = (request.tag & kStageTag) == kRatingTag;
+  const bool is_in_real_seconds = asks_for_ratings && !time.paces_rating_deadline;
   if (request.timeout && is_in_real_seconds)
     request.timeout = duration_from_seconds(seconds(*request.timeout) / time.factor());
-  RequestConversation& messages = *round_.single_messages;
-  const auto on_end = [this, &messages] {
-    messages.take(post_.take_traffic());
+
+  // This conversation sends a single message to each target of the request, and gathers the responses.
+  RequestConversation& conversation = *round_.single_messages;
+  const auto on_end = [this, &conversation] {
+    conversation.take(post_.take_traffic());
     network_.empty_queue();
-    coordinator_.on_gathered(messages.responses(), *this);
+    coordinator_.on_gathered(conversation.responses(), *this);
   };
-  post_.begin(messages.of_request(), now(), on_end);
+  post_.begin(conversation.of_request(), now(), on_end);
   post_.check_soon();
 }
 

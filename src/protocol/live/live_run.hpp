@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Runs a coordinator on real threads, with deadlines and faults (docs/internals/checks.md). This actor stands
 /// between the engine and the coordinator, whose Context it is. Only replies, timers and readings of the clock enter
-/// from outside, so a recording of those replays the run.
+/// from outside, so a recording of those replays the run. An *action* is an entry of `timers_`. The *alarm* is the one
+/// timer of the engine, which wakes this actor for the next action.
 ///
 /// Each request to a node is an errand: a record that owns the node's result. The coordinator's thread holds a message
 /// until it is due, with one Asio timer, and then puts it into the node's mailbox, twice if it is a duplicate. Up to
@@ -47,6 +48,7 @@ class LiveRun final : private engine::ActorGroup, private engine::Context {
   void set_alarm();
   /// Moves the clock forward to `next` if a stress test would sleep long until then. Returns whether it has done so.
   [[nodiscard]] bool skip_idle_time(VirtualTime next);
+  /// Whether a stress test sets the real seconds for each second of the config.
   [[nodiscard]] bool is_paced_by_test() const { return recording_ != nullptr && recording_->pace > 0; }
   /// Converts a time of the engine's clock to the seconds of the config.
   [[nodiscard]] VirtualTime from_real(VirtualTime real) const;
@@ -68,7 +70,7 @@ class LiveRun final : private engine::ActorGroup, private engine::Context {
 
   RunParts& parts_;
   RoundState& round_;
-  Recording* recording_;
+  Recording* recording_;  // null unless the run is recorded or replayed
   engine::ActorGroup& coordinator_;
   TimerQueue timers_;
   LiveNetwork network_;

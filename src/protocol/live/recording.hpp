@@ -55,7 +55,7 @@ class Recording {
     // Results, whose value is a hash:
     update,  ///< of the miner `subject`
     model,   ///< after the round `subject`
-    money,   ///< after the round `subject`
+    money,   ///< the ledger after the round `subject`
     busy,    ///< how long the node `subject` had decided to work when its wait ended
   };
   struct Entry {
@@ -93,11 +93,12 @@ class Recording {
   [[nodiscard]] const Entry* next_event();
   /// In a replay: checks that it has used all entries.
   void expect_end() const;
+  /// Throws because the replay needs other entries than the recording has.
   [[noreturn]] void differs_in_course() const;
 
  private:
   bool replays_ = false;
-  std::size_t next_ = 0;
+  std::size_t next_ = 0;  // the index of the entry that a replay reads next
   Round round_ = 1;
 };
 

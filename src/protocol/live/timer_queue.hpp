@@ -19,7 +19,7 @@ class TimerQueue {
   /// The coordinator's time. It stands still during an action, unless catch_up() is called.
   [[nodiscard]] VirtualTime now() const { return now_; }
   void catch_up(VirtualTime time) { now_ = std::max(now_, time); }
-  /// When the last action was due. No action may be added before that.
+  /// When the action that has run last was due. No action may be added before that.
   [[nodiscard]] VirtualTime reached() const { return reached_; }
   [[nodiscard]] VirtualTime next() const { return actions_.empty() ? kNever : actions_.begin()->first.first; }
 
@@ -43,7 +43,7 @@ class TimerQueue {
   }
 
  private:
-  std::map<std::pair<VirtualTime, std::uint64_t>, Action> actions_;
+  std::map<std::pair<VirtualTime, std::uint64_t>, Action> actions_;  // by due time, then in the order of adding
   std::uint64_t added_ = 0;
   VirtualTime now_{}, reached_{};
 };
