@@ -9,13 +9,13 @@ namespace stakemine::protocol {
 
 std::optional<Request> CensorUpdates::begin(RoundState& round, engine::Context& context) {
   if (!leadership_.round.has_leader_at(context.now())) return std::nullopt;
-  const auto& conduct = parts_.setup.validators->group_of(*leadership_.round.leader).as_leader;
-  if (!conduct || conduct->censors.empty()) return std::nullopt;
+  const auto& misconduct = parts_.setup.validators->group_of(*leadership_.round.leader).as_leader;
+  if (!misconduct || misconduct->censors.empty()) return std::nullopt;
 
   const Population& miners = parts_.population;
   std::vector<bool> is_censored;  // [groups]
   for (const PopulationGroup& group : miners.groups)
-    is_censored.push_back(std::ranges::count(conduct->censors, group.name) > 0);
+    is_censored.push_back(std::ranges::count(misconduct->censors, group.name) > 0);
 
   // Record the censored updates as late, and keep the others with their arrival times.
   std::vector<std::uint64_t> dropped_shards(miners.groups.size());

@@ -18,8 +18,7 @@ std::optional<Request> CloseCollection::begin(RoundState& round, engine::Context
   const bool takes_first = replication.take == Take::first;
   round.accepted_work.resize(parts_.population.size());
 
-  // Let the attackers replace their updates. They may first try the aggregation rule on a copy of the updates.
-  // `prepare_for_rule` turns that copy into what the rule will get: one result for each range, merged by miner.
+  // Turns updates into what the aggregation rule will get: one result for each range, merged by miner.
   const auto prepare_for_rule = [&](WorkPlan& plan, UpdateStore& updates) {
     if (is_replicated && takes_first) {
       keep_updates(plan, updates, first_copies(round, plan));
@@ -30,12 +29,16 @@ std::optional<Request> CloseCollection::begin(RoundState& round, engine::Context
     parts_.aggregator.merge_miners(plan, updates);
   };
   parts_.aggregator.weigh_by_reports(round);
+
+  // Let the attackers replace their updates. They may first try the rule on a duplicate, which `select` prepares.
   RoundAggregator::Select select;
   if (!round.one_update_per_miner) select = prepare_for_rule;
-  parts_.aggregator.apply_attacks(round, 0, runner_of(context), select);
+  constexpr std::size_t kFromFirstUpdate = 0;
+  parts_.aggregator.apply_attacks(round, kFromFirstUpdate, runner_of(context), select);
 
-  // Accept the first copy of each range. If the majority decides instead, the stage TakeMajority does the rest.
-  if (!takes_first) return std::nullopt;
+  if (!takes_first) return std::nullopt;  // The stage TakeMajority chooses among the copies.
+
+  // Accept the first copy of each range.
   if (is_replicated) remove_spare_copies(parts_, round, first_copies(round, round.plan));
   parts_.accept(round.plan);
   if (parts_.setup.exchange.is_gossip()) forge_models(round);

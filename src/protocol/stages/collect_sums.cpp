@@ -26,9 +26,11 @@ void CollectSums::list_sums(const WorkPlan& plan, VirtualTime now) {
   for (const MinerIndex miner : distinct_miners(plan))
     if (!parts_.presence.has_left(miner, now)) sums_.push_back({.miner = miner});
 
-  // Add each result that its miner still holds to that miner's sum. A miner that has restarted may have none.
   const std::set<HeldResults::Key> destroyed = parts_.exchange.held()->destroyed_by(now);
+  // A response has no bytes if the miners exchange their sums directly, in a ring.
   const std::uint64_t bytes = parts_.setup.exchange.is_direct() ? 0 : parts_.workload.update_message_bytes();
+
+  // Add each result to its miner's sum, unless a failure of that miner has destroyed it.
   sum_of_update_.assign(plan.size(), nullptr);
   for (std::size_t update = 0; update < plan.size(); ++update) {
     const MinerIndex miner = plan.miner[update];
@@ -52,7 +54,7 @@ Request CollectSums::ask_through_tree(RoundState& round, VirtualTime now) {
     targets_.push_back(actor_of(sum.miner));
     response_bytes_.push_back(sum.bytes);
   }
-  bytes_.assign(sums_.size(), 0);
+  bytes_.assign(sums_.size(), 0);  // The requests are empty.
   parts_.setup.tree->begin_round(
       {.result_bytes = parts_.workload.uncompressed_update_bytes(), .request = tag, .required = sums_.size()});
   return {.targets = targets_,
@@ -102,17 +104,19 @@ void CollectSums::record_lost_result(RoundState& round, std::size_t update, cons
   const MinerIndex miner = round.plan.miner[update];
   const std::uint64_t shards = round.plan.shards[update].count;
 
-  // If the miner has lost the result before it was asked, note that its crashes in this round have had an effect.
+  // An update is in no sum if its miner has lost it before it was asked. Then record that the miner's crashes in this
+  // round have had an effect on the run (a "strike").
   const bool is_in_no_sum = sum_of_update_[update] == nullptr;
   if (is_in_no_sum) parts_.setup.availability->note_strikes(miner, network::WhenDown::crash, {round.began, now});
 
   parts_.book.revise(round, update, {.outcome = sum.outcome, .is_missed = sum.is_missed});
   if (sum.outcome != WorkOutcome::late) parts_.tally.count_destroyed(round, update, parts_.exchange.held());
 
-  // A miner that has failed has lost its copy of the model too.
+  // Forget that the miner holds the model, if its failure has destroyed that copy too.
   ModelHolders* const holders = parts_.exchange.holders();
   if (holders != nullptr && !parts_.exchange.held()->has_model(miner, now)) holders->forget(miner);
 
+  // Count the lost shards. If the miner was down, they were destroyed while it held them.
   if (sum.outcome == WorkOutcome::down) parts_.tally.shortfalls().destroyed_held += shards;
   round.record.metrics.add(kLostShards, shards);
 }

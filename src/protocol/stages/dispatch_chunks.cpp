@@ -48,11 +48,13 @@ std::optional<Request> DispatchChunks::begin(RoundState& round, engine::Context&
   for (const MinerIndex miner : dispatcher_->workers().miners()) in_drawn_order.push_back(allocated[miner]);
   const std::size_t miners = in_drawn_order.size();
   round.plan.clear();
-  Scheduler* const sizes = parts_.chunk_sizes();
-  const WorkQueue::Source kind_of_backups = sizes != nullptr ? WorkQueue::Source::piece : WorkQueue::Source::backup;
+  Scheduler* const chunk_sizer = parts_.chunk_sizes();  // null unless the scheduler chooses the sizes of chunks
+  // With such sizes, a backup repeats only a piece of a chunk. Otherwise it repeats the whole chunk.
+  const WorkQueue::Source kind_of_backups =
+      chunk_sizer != nullptr ? WorkQueue::Source::piece : WorkQueue::Source::backup;
   queues_.emplace(protocol, in_drawn_order, kind_of_backups, dispatcher_->workers());
   const std::uint64_t max_chunks = most_chunks(protocol, shards, miners);
-  const Request request = dispatcher_->hand_out(*queues_, max_chunks, context.now(), sizes);
+  const Request request = dispatcher_->hand_out(*queues_, max_chunks, context.now(), chunk_sizer);
 
   // A round without shards sends nothing. It waits for the deadline only if no miner can work.
   if (shards == 0) {

@@ -80,7 +80,7 @@ std::optional<Request> ElectLeader::on_responses(RoundState& round, const engine
       leadership_.is_behind[candidate_] = 0;
       return try_candidate(round, context.now());
     }
-    // The download has failed, so wait for the timeout. A lost message has cost that timeout already.
+    // The download has failed. Wait for the timeout, unless a lost message has cost that timeout already.
     if (!download.is_lost) return Request{.timeout = leadership_.timeout, .waits_for = WaitKind::timeout};
   }
 
@@ -103,14 +103,15 @@ std::uint32_t ElectLeader::next_other(Round round) {
   const bool has_other = std::ranges::max(untried_) > 0;
   if (!has_other) return candidate_;
 
-  // Follow the rotation in the first round of a term, and draw by stake in the later rounds. The rotation's next turns
-  // are the same in all rounds of a term, so two faulty successors would pass the leadership back and forth.
   if (begins_term()) return retries_.next(untried_);
+
+  // Draw by stake in the later rounds of a term. The rotation would name the same successors in each of them, so two
+  // faulty ones would pass the leadership back and forth.
   std::vector<std::uint32_t> validators(untried_.size());
   std::iota(validators.begin(), validators.end(), 0U);
   KeyedRandom random{parts_.tie_seed(RunParts::Tie::turn, round), Purpose::ties, attempts_left_, round};
   const StakeLottery lottery{validators, untried_};
-  return lottery.draw({}, random).value_or(candidate_);
+  return lottery.draw(/*excluded=*/{}, random).value_or(candidate_);
 }
 
 void ElectLeader::take_office(RoundState& round, VirtualTime now) {
@@ -118,9 +119,11 @@ void ElectLeader::take_office(RoundState& round, VirtualTime now) {
   LedRound& led = leadership_.round;
   led.leader = candidate_;
   leadership_.term_leader = candidate_;
+  // Choose who finishes the term if this leader fails. The term's last round needs no successor.
   led.successor = rounds_left_ > 0 ? next_other(round.number) : candidate_;
 
-  const std::uint32_t node = parts_.population.size() + candidate_;
+  // Find the time at which the leader fails.
+  const std::uint32_t node = parts_.population.size() + candidate_;  // Validators are numbered after the miners.
   led.fails = parts_.faults.fails_at(node, now);
   if (network::MessageFaults* const messages = parts_.setup.messages) {
     messages->follow_leader(node, parts_.setup.availability);
@@ -130,9 +133,11 @@ void ElectLeader::take_office(RoundState& round, VirtualTime now) {
   }
 
   if (leadership_.options.link == consensus::LeaderLink::own) use_own_link(node);
-  led.extra = now - round.began;
-  const bool may_forge = parts_.setup.validators->group_of(candidate_).as_leader.has_value();
-  if (may_forge) led.last_aggregate = round.aggregate.result;
+  led.extra = now - round.began;  // Finding a leader is extra time, which a trusted coordinator would not need.
+
+  // Keep the previous round's aggregate, which `round` still holds, for a dishonest leader. Its forgery may use it.
+  const bool is_dishonest_leader = parts_.setup.validators->group_of(candidate_).as_leader.has_value();
+  if (is_dishonest_leader) led.last_aggregate = round.aggregate.result;
   parts_.faults.let_leader_fail_at(led.fails);
   round.record.metrics.set(kLeaderColumn, candidate_);
 }

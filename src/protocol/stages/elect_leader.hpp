@@ -33,7 +33,7 @@ class ElectLeader final : public RoundStage {
   void report(const RoundState& round, RunOutcome& outcome) const override;
 
  private:
-  /// Saves the state that a void round restores.
+  /// Saves the state that is restored if the round is void, which means that it ends without a commit.
   void save_committed_state(const RoundState& round);
   /// Makes the candidate the leader, and returns nothing. If the candidate cannot lead yet, it returns the request to
   /// wait for: a timeout, or the download of the model.
@@ -52,9 +52,9 @@ class ElectLeader final : public RoundStage {
   Leadership& leadership_;
   ValidatorTransfer transfer_;
   consensus::ProposerRotation rotation_;
-  std::uint64_t rounds_left_ = 0;  // of the term
+  std::uint64_t rounds_left_ = 0;  // of the term, after the current round
   // These members describe the current round.
-  consensus::ProposerRotation retries_;
+  consensus::ProposerRotation retries_;  // a copy of `rotation_`, which names the candidates after the first
   std::vector<std::uint64_t> stakes_;
   std::vector<std::uint64_t> untried_;  // the stakes, with 0 for each validator that has been a candidate
   std::uint32_t candidate_ = 0;

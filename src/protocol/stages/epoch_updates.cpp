@@ -12,6 +12,8 @@
 namespace stakemine::protocol {
 namespace {
 
+constexpr std::span<const double> kNoUpdate{};
+
 bool somebody_evaluates_by(const ValidatorPopulation& validators, EvaluationMethod method) {
   return std::ranges::any_of(validators.groups, [&](const ValidatorGroup& group) {
     return group.rater->evaluates() && group.evaluation == method;
@@ -40,11 +42,11 @@ UpdateEvaluator::UpdateEvaluator(const RunParts& parts, std::uint32_t validator,
   const std::uint64_t row_count = parts.setup.validators->group_of(validator).rows;
   const KeyedRandom random{parts.setup.seed, Purpose::held_out, validator, round};
   rows_ = parts.workload.held_out(row_count, random);
-  loss_before_ = rows_->loss_after({});
+  loss_before_ = rows_->loss_after(kNoUpdate);
 }
 
 UpdateEvaluator::UpdateEvaluator(std::unique_ptr<HeldOutRows> rows)
-    : rows_(std::move(rows)), loss_before_(rows_->loss_after({})) {}
+    : rows_(std::move(rows)), loss_before_(rows_->loss_after(kNoUpdate)) {}
 
 double UpdateEvaluator::quality(const EpochUpdate& update) {
   switch (method_) {
@@ -81,12 +83,14 @@ double EpochUpdates::samples_of(const WorkPlan& plan, std::size_t update) const 
 EpochUpdate EpochUpdates::describe(const RoundState& round, std::size_t update) const {
   EpochUpdate described;
   described.miner = round.rated_plan().miner[update];
+
+  // Recomputation needs the samples. An attacker's are correct only in a round in which it pauses its attack.
   const bool is_correct =
       parts_.population.behavior(described.miner).is_honest() || round.is_paused_attacker(described.miner);
   if (needs_samples_) described.samples = samples_of(round.rated_plan(), update);
   if (is_correct) described.correct_samples = described.samples;
 
-  // The other two methods read the update's numbers, which must be finite.
+  // Similarity and loss_improvement read the update's numbers, which must be finite.
   if (!needs_similarity_ && !needs_values_) return described;
   const std::span<const double> row = round.rated_updates().row(update);
   const bool is_finite = std::ranges::all_of(row, [](double number) { return std::isfinite(number); });
@@ -143,10 +147,11 @@ void EpochUpdates::add(const RoundState& round) {
 
 void EpochUpdates::end_epoch() {
   const std::vector<EpochUpdate> updates = std::exchange(latest_, {});
-  if (gains_.empty()) return;
+  if (gains_.empty()) return;  // The ratings leave out no earlier work, so none are moved.
 
   // Add up the ratings in two ways: for the latest updates alone, and for all work of the epoch. Recomputation rates an
-  // update by its correct samples. Without recomputation, all updates count as equally good here.
+  // update by its correct samples. Without recomputation, all updates count as equally good here, and `similarity`
+  // stands for any other method.
   const auto method = needs_samples_ ? EvaluationMethod::recomputation : EvaluationMethod::similarity;
   const auto rating = [this](const EpochUpdate& update) { return needs_samples_ ? update.correct_samples : 1.0; };
   RunningSum total_of_latest;

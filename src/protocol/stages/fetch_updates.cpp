@@ -12,15 +12,17 @@ namespace stakemine::protocol {
 
 std::vector<MinerIndex> FetchUpdates::wanted_senders(const WorkPlan& plan) const {
   std::vector<MinerIndex> senders = distinct_miners(plan);
-  if (!parts_.setup.best_rated_count) return senders;
+  if (!parts_.setup.best_rated_count) return senders;  // Aggregation does not begin with "best_rated".
   const std::size_t count = *parts_.setup.best_rated_count;
   const std::span<const double> ratings = parts_.aggregator.ratings();
   const bool has_ratings = std::ranges::any_of(ratings, [](double rating) { return rating > 0; });
   if (!has_ratings) {
-    // Fetch all updates, because the step "best_rated" keeps all of them before the first ratings. But fetch only
-    // `count` of them if the task's updates have no numbers. Such a task applies no step, and its few rounds stand for
-    // a long training.
-    if (parts_.workload.update_size() == 0) senders.resize(std::min(count, senders.size()));
+    const bool trains_model = parts_.workload.update_size() > 0;
+    if (trains_model) return senders;  // Before the first ratings, "best_rated" keeps all updates.
+
+    // Take the first `count` senders. A run without a model stands for a long training, in which most rounds have
+    // ratings and fetch that many.
+    senders.resize(std::min(count, senders.size()));
     return senders;
   }
 
@@ -39,7 +41,7 @@ std::optional<Request> FetchUpdates::begin(RoundState& round, engine::Context& /
   std::uint64_t wanted_updates = 0;
   for (const MinerIndex sender : senders) wanted_updates += updates_sent[sender];
 
-  // Each member downloads all wanted updates, except those that it has sent itself.
+  // Each miner in the exchange downloads all wanted updates, except those that it has sent itself.
   actors_.clear();
   bytes_.clear();
   for (const MinerIndex miner : exchange_members(round)) {

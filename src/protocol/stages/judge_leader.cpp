@@ -27,7 +27,7 @@ std::optional<Request> JudgeLeader::begin(RoundState& round, engine::Context& co
     round.last_refusal = "the validators rejected a forged aggregate";
     ++leadership_.totals.forgeries_rejected;
     leadership_.term_leader = led.successor;
-    const std::uint32_t leaders_account = parts_.population.size() + *led.leader;
+    const std::uint32_t leaders_account = parts_.population.size() + *led.leader;  // Validators follow the miners.
     round.offences.push_back({.kind = RoundOffence::Kind::forgery, .holder = leaders_account});
   }
   const bool has_leader_failed = led.fails <= now;
@@ -51,7 +51,7 @@ std::optional<Request> JudgeLeader::on_responses(RoundState& round, const engine
 
 void JudgeLeader::count_commit() {
   const LedRound& led = leadership_.round;
-  leadership_.totals.extra_s += seconds(led.extra);
+  leadership_.totals.extra_s += seconds(led.extra);  // the time that a trusted coordinator would not have needed
   if (led.is_forged) ++leadership_.totals.forgeries_committed;
   for (std::size_t validator = 0; validator < led.opinions.size(); ++validator)
     if (led.opinions[validator] == Opinion::none) leadership_.is_behind[validator] = 1;
@@ -59,6 +59,8 @@ void JudgeLeader::count_commit() {
 
 void JudgeLeader::undo_leaders_work(RoundState& round) {
   const CommittedState& committed = leadership_.committed;
+
+  // Count the round's work as destroyed, and restore the aggregation rule's memory and the books.
   parts_.book.lose_round(round);
   const double work_of_round_s = parts_.book.surviving_s() - committed.surviving_s;
   parts_.book.count_destroyed(work_of_round_s);
@@ -74,10 +76,11 @@ void JudgeLeader::undo_leaders_work(RoundState& round) {
   if (parts_.reputations) {
     Archive restore{std::string_view{committed.reputations}};
     restore(*parts_.reputations);
-    parts_.reputations->observe({}, round.new_identities);
+    // These miners take their new identities again when they fail a check.
+    parts_.reputations->observe(/*passed=*/{}, /*failed=*/round.new_identities);
   }
 
-  // Drop the miners' offences, which only the leader has seen. All validators have seen those of validators.
+  // Drop the miners' offences, which only the leader has seen. A validator's offence stays: all have seen it.
   const auto is_by_miner = [this](const RoundOffence& offence) { return offence.holder < parts_.population.size(); };
   std::erase_if(round.offences, is_by_miner);
   round.aggregate = {};

@@ -20,7 +20,7 @@ class KeepBudget final : public RoundStage {
   std::optional<Request> begin(RoundState& round, engine::Context& context) override {
     if (!privacy_.is_spent()) return std::nullopt;
     round.ends_run = true;
-    // Evaluate the final model, unless this round has done so.
+    // Evaluate the final model, unless this round has done so. Only an evaluation sets "parameter_norm".
     const bool is_evaluated = round.record["parameter_norm"].has_value();
     if (!is_evaluated) evaluation_.evaluate(round, context);
     return std::nullopt;

@@ -49,18 +49,19 @@ Matches::Matches(const RunParts& parts) : parts_(parts) {
 }
 
 void Matches::add(const RoundState& round) {
-  if (skills_.empty()) return;
+  if (skills_.empty()) return;  // No validator keeps skills.
   // An asynchronous round waits for nobody, so no update is missing in it.
   if (!parts_.setup.protocol.is_asynchronous()) note_missing_updates(round);
   for (const RoundOffence& offence : round.offences) {
-    const bool is_by_miner = offence.holder < failures_.size();
+    const bool is_by_miner = offence.holder < failures_.size();  // Validators are numbered after the miners.
     if (is_by_miner) failures_[offence.holder] = Failure::wrong;
   }
   for (const MinerIndex miner : round.new_identities) forget(miner);
 
+  if (shards_.empty()) return;  // No validator tests updates on their miners' own data.
+
   // Note the shards on which each miner's update can be tested. These are all shards that the miner holds, or, if
   // miners hold none, the shards of its update.
-  if (shards_.empty()) return;
   const std::span<const ShardRange> held = parts_.workload.shards_of_miners();
   const WorkPlan& plan = round.rated_plan();
   for (std::size_t update = 0; update < plan.size(); ++update) {

@@ -31,13 +31,14 @@ class MergeResults final : public RoundStage {
     }
     const bool has_result = merger_.merge(std::move(accepted));
     if (has_result) {
+      // Correct the simulated sizes of the results to their true sizes, and wait while the coordinator merges them.
       round.record.metrics.add(kBytes, merger_.uncounted_bytes());
       const Duration busy = merger_.spend_merging(results_at_coordinator(round.plan.size()));
       if (busy > Duration{0}) return Request{.timeout = busy};
       return std::nullopt;
     }
 
-    // Make the aggregation refuse, so that the round applies nothing.
+    // All results were empty. Make the aggregation refuse, so that the round applies nothing.
     round.combine = [](RoundState&, const aggregation::Updates&) {
       aggregation::Aggregate none;
       none.refusal = "all accepted results were empty";

@@ -41,6 +41,7 @@ std::optional<Request> ProposeAggregate::begin(RoundState& round, engine::Contex
     if (has_quorum_alone) unsent_.clear();
   }
 
+  // Wait until the leader is no longer blocked. Then on_responses() goes on.
   if (blocked_until > now) return Request{.timeout = blocked_until - now, .waits_for = WaitKind::votes};
   return next_request(round, now);
 }
@@ -57,22 +58,22 @@ void ProposeAggregate::list_deliveries(const RoundState& round, VirtualTime now)
 }
 
 bool ProposeAggregate::forge(RoundState& round) const {
-  const auto& conduct = validators_.group_of(*led_.leader).as_leader;
-  if (!conduct || conduct->forges == nullptr) return false;
+  const auto& misconduct = validators_.group_of(*led_.leader).as_leader;
+  if (!misconduct || misconduct->forges == nullptr) return false;  // `forges` is the leader's attack on the aggregate.
   const std::uint32_t node = parts_.population.size() + *led_.leader;
   adversary::Sender sender{node, round.number, {parts_.setup.seed, Purpose::behavior, node, round.number}};
 
   // An intermittent attacker is honest in the first rounds, and then forges in a random share of the rounds.
-  if (const adversary::Intermittence* const intermittence = conduct->forges->intermittence()) {
+  if (const adversary::Intermittence* const intermittence = misconduct->forges->intermittence()) {
     if (round.number <= intermittence->after_rounds) return false;
     const double draw = sender.random.uniform();
     if (draw >= intermittence->share) return false;
   }
 
-  // If the task's updates have no numbers, there is nothing to change. The aggregate of any work then counts as forged.
+  // A task without a model has no numbers to change. Its aggregate counts as forged if the round has any work.
   if (parts_.workload.update_size() == 0) return round.plan.size() > 0;
-  if (round.aggregate.result.empty()) return false;
-  return forge_aggregate(*conduct->forges, sender, led_.last_aggregate, round.aggregate.result);
+  if (round.aggregate.result.empty()) return false;  // The round has no aggregate.
+  return forge_aggregate(*misconduct->forges, sender, led_.last_aggregate, round.aggregate.result);
 }
 
 std::optional<Request> ProposeAggregate::next_request(const RoundState& round, VirtualTime now) {
@@ -86,13 +87,13 @@ std::optional<Request> ProposeAggregate::next_request(const RoundState& round, V
 
   // Nothing is left to send, so the opinions are final.
   led_.is_refuted = !has_quorum_without(Opinion::objects);
-  led_.extra += now - led_.proposed;
+  led_.extra += now - led_.proposed;  // A trusted coordinator would not have needed the time since the proposal.
   return std::nullopt;
 }
 
 std::optional<Request> ProposeAggregate::send(const RoundState& round, VirtualTime now) {
   if (network::MessageFaults* const messages = parts_.setup.messages) {
-    const network::Outage outage = messages->leader_outage(now, {});
+    const network::Outage outage = messages->leader_outage(now, /*least=*/Duration{0});
     const bool is_in_outage = outage.from <= now;
     if (is_in_outage && outage.lasts(leadership_.timeout)) {
       led_.fails = now;
@@ -122,13 +123,13 @@ std::optional<Request> ProposeAggregate::on_responses(RoundState& round, const e
   const bool has_ended_early = approvals_ && approvals_->quorum();
   for (const Delivery& delivery : deliveries) {
     if (delivery.is_lost) unsent_.push_back(delivery);
-    if (!has_state(delivery)) continue;
+    if (!has_state(delivery)) continue;  // Without the current model, the validator forms no opinion.
     if (delivery.is_done) {
       receive(round, delivery);
       continue;
     }
-    // If an early quorum has interrupted a check, the validator may have the aggregate, which precedes the updates in
-    // its message. It is then up to date, but undecided.
+    // The delivery is incomplete. If an early quorum has interrupted a check after the aggregate had arrived, the
+    // validator is up to date, but undecided. The aggregate precedes the updates in the message.
     const auto bytes_before_updates = static_cast<double>(delivery.bytes - delivery.check_bytes);
     const bool has_aggregate = delivery.carried_bytes > 0 && delivery.carried_bytes >= bytes_before_updates;
     if (has_ended_early && delivery.is_check && has_aggregate) {
@@ -137,7 +138,7 @@ std::optional<Request> ProposeAggregate::on_responses(RoundState& round, const e
     }
   }
 
-  // Send the lost messages again after the votes' timeout, if no quorum is possible without them.
+  // Send the lost messages again after the votes' timeout, if the validators that have an opinion are no quorum.
   const consensus::QuorumOptions votes = *parts_.setup.consensus->vote_options();
   const bool can_resend = !unsent_.empty() && led_.has_leader_at(context.now());
   if (can_resend && !has_quorum_without(Opinion::none)) {
@@ -175,7 +176,7 @@ bool ProposeAggregate::count_approval(std::uint32_t validator) {
   const consensus::Rater& rater = *validators_.group_of(validator).rater;
   const bool votes_faithfully = rater.voting() == consensus::VotingBehavior::faithful;
   const bool is_reliable = votes_faithfully && rater.delay_s() < parts_.setup.consensus->vote_options()->timeout_s;
-  if (is_reliable) approvals_->add(validator, std::nullopt);
+  if (is_reliable) approvals_->add(validator, std::nullopt);  // All get the same ballot, so only their stakes count.
   return approvals_->quorum().has_value();
 }
 
@@ -184,11 +185,12 @@ void ProposeAggregate::draw_check(const RoundState& round, Delivery& delivery) c
   const auto updates = static_cast<double>(round.plan.size());
   if (updates == 0 || !is_honest(validator) || stakes_[validator] == 0) return;
 
-  // Draw whether the validator checks. The offset keeps the key above those of the samples for ratings.
+  // Draw whether the validator checks. The offset keeps its random key apart from those that sample miners for ratings.
   constexpr std::uint64_t kKeyOffset = std::uint64_t{1} << 40;
   KeyedRandom random{parts_.setup.seed, Purpose::rating_sample, kKeyOffset + validator, round.number};
   const double draw = random.uniform();
-  if (draw >= leadership_.options.check) return;
+  const double check_probability = leadership_.options.check;
+  if (draw >= check_probability) return;
 
   delivery.is_check = true;
   delivery.check_bytes = byte_count(updates * static_cast<double>(parts_.workload.update_message_bytes()));
@@ -215,6 +217,7 @@ bool ProposeAggregate::is_honest(std::uint32_t validator) const {
 }
 
 bool ProposeAggregate::has_quorum_without(Opinion opinion) const {
+  // Add up the stakes, by counting the same empty ballot for each of these validators.
   consensus::QuorumTally tally{stakes_};
   for (std::uint32_t validator = 0; validator < validators_.size(); ++validator)
     if (led_.opinions[validator] != opinion) tally.add(validator, std::nullopt);

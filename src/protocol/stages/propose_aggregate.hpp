@@ -41,6 +41,7 @@ class ProposeAggregate final : public RoundStage {
   }
 
  private:
+  /// What the leader is sending: the aggregate, or the updates for the checks. An early vote sends both in `checks`.
   enum class Step { aggregate, checks };
   using Delivery = ValidatorTransfer::Delivery;
 
@@ -50,8 +51,9 @@ class ProposeAggregate final : public RoundStage {
   void list_deliveries(const RoundState& round, VirtualTime now);
   /// Whether the validator is faithful as a leader and as a voter, and has a rater that evaluates or rates all miners.
   [[nodiscard]] bool is_honest(std::uint32_t validator) const;
-  /// Whether over two thirds of the stake has another opinion than this one.
+  /// Whether the validators that do not have this opinion hold a quorum: over two thirds of the stake.
   [[nodiscard]] bool has_quorum_without(Opinion opinion) const;
+  /// Whether the vote is early: it begins as soon as a quorum approves, without waiting for the other checks.
   [[nodiscard]] bool votes_early() const { return leadership_.options.vote_after == consensus::VoteAfter::quorum; }
   /// Adds the updates and their evaluation if the validator checks this round's aggregate.
   void draw_check(const RoundState& round, Delivery& delivery) const;
@@ -81,7 +83,7 @@ class ProposeAggregate final : public RoundStage {
   std::vector<Delivery> unsent_;
   std::optional<consensus::QuorumTally> approvals_;  // absent unless the vote begins early
   std::vector<std::uint64_t> stakes_;
-  std::uint64_t attempts_ = 0;
+  std::uint64_t attempts_ = 0;  // to send the deliveries
 };
 
 }  // namespace stakemine::protocol

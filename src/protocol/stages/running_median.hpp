@@ -11,7 +11,8 @@
 
 namespace stakemine::protocol {
 
-/// Values that agree in their first eleven bits count as the first of them, so the median is within 0.1 %.
+/// A histogram. Values that agree in their exponent and their first eleven significant bits share a bin, and count as
+/// the first value that was added to it. So the median is within 0.1 %.
 class RunningMedian {
  public:
   /// \param value ≥ 0

@@ -28,7 +28,7 @@ void check_stop_column(const RunParts& parts, const std::string& column) {
 
   // Evaluate the model once to find out which metrics it has. That depends on its data.
   MetricRow row;
-  EvaluateModel::write(parts.workload.evaluate({}), row);
+  EvaluateModel::write(parts.workload.evaluate(BlockRunner{}), row);
   if (row[column]) return;
 
   std::vector<std::string_view> measured;
@@ -43,7 +43,7 @@ void check_stop_column(const RunParts& parts, const std::string& column) {
 
 StopWhen::StopWhen(RunParts& parts)
     : parts_(parts), condition_(parts.setup.stop_when.value_or(config::Condition{})), evaluation_(parts) {
-  if (condition_.figure == "round") return;
+  if (condition_.figure == "round") return;  // The round's number is no metric, and always exists.
   const auto is_wanted = [&](const Metric& metric) { return metric.is_named(condition_.figure); };
   const bool is_built_in = std::ranges::any_of(round_metrics(), is_wanted);
   if (!is_built_in) {
@@ -72,7 +72,7 @@ std::optional<Request> StopWhen::begin(RoundState& round, engine::Context& conte
   round.ends_run = true;
   round.failure.clear();  // No further round is needed, so it is no failure if none is possible.
 
-  // Evaluate the final model, unless this round has done so.
+  // Evaluate the final model, unless this round has done so. Only an evaluation sets "parameter_norm".
   const bool is_evaluated = round.record["parameter_norm"].has_value();
   if (!is_evaluated) evaluation_.evaluate(round, context);
   return std::nullopt;

@@ -49,7 +49,7 @@ std::optional<Request> TakeMajority::begin(RoundState& round, engine::Context&) 
   const UpdateComparison comparison{round, parts_.population};
   const auto accepted = majority_copies(round.plan, comparison, parts_.setup.protocol.replication.copies);
   if (parts_.workload.can_recompute()) count_wrong_copies(round, accepted);
-  // This cause is reported only if no update is left in the end.
+  // Note the cause in advance. It is reported only if no update is left in the end.
   if (round.plan.size() > 0) round.why_no_update = "no majority of copies agreed";
 
   // Reject each copy that differs from its range's majority, and all copies of a range that has none.
@@ -84,7 +84,8 @@ void TakeMajority::count_wrong_copies(RoundState& round, std::span<const std::si
 
     for (const std::size_t update : arrived) {
       const bool agrees = winner && comparison.agree(update, *winner);
-      if (!recomputation.is_wrong(update)) {
+      const bool is_right = !recomputation.is_wrong(update);
+      if (is_right) {
         if (winner && !agrees) ++right_rejected;
         continue;
       }

@@ -11,19 +11,20 @@ namespace stakemine::protocol {
 std::optional<Request> ThroughTree::route(const RoundState& round, std::optional<Request> request) {
   network::TreeNetwork& tree = *parts_.setup.tree;
   const bool has_targets = request && !request->targets.empty();
-  is_in_tree_ = has_targets && miner_of(request->targets.front()) < tree.miners();
+  is_in_tree_ = has_targets && miner_of(request->targets.front()) < tree.miners();  // Other nodes are validators.
   if (!is_in_tree_) return request;
 
   messages_before_ = round.record.metrics[kMessages].value_or(0);
   bytes_before_ = round.record.metrics[kBytes].value_or(0);
-  if (request->tag == 0) request->tag = parts_.exchange.next_tag();
+  if (request->tag == 0) request->tag = parts_.exchange.next_tag();  // The stage has left the tag open.
 
-  // Announce the request to the tree, unless it asks for updates. WorkExchange has announced such a request already,
-  // with the sizes that only it knows.
+  // Announce the request to the tree, unless that has been done. A request for updates is announced where it is made,
+  // because their sizes are known only there.
   const bool is_announced = request->tag == tree.request();
   if (!is_announced) tree.begin_round({.request = request->tag, .is_relayed = true});
 
-  // Write "all responses" as a number, which marks a request that may end early. Aggregators can end it early.
+  // Replace 0, which means "all responses", by their number. The request then counts as one that may end early, and
+  // aggregators can end it.
   if (request->required == 0) request->required = request->targets.size();
   return request;
 }

@@ -54,7 +54,7 @@ void VerifyUpdates::note_authors(const RoundState& round) {
 
 bool VerifyUpdates::agree(const RoundState& round, std::size_t a, std::size_t b) const {
   if (a == b) return true;
-  // Two honest updates without numbers always agree. Reading `authors_` for this case saves cache misses.
+  // Take a shortcut, which saves cache misses: the empty updates of two honest miners always agree.
   const bool has_numbers = !round.updates.row(a).empty();
   if (!has_numbers && authors_[a].is_honest && authors_[b].is_honest) return true;
   return UpdateComparison{round, parts_.population}.agree(a, b);
@@ -65,8 +65,10 @@ void VerifyUpdates::recompute(RoundState& round, RangeToVerify& range) {
   Recomputation recomputation{round, parts_.population, parts_.workload};
   range.is_audited = true;
 
-  // Count the audit's work only once. A retry is compared with the result of the first audit.
-  if (!range.is_checked) {
+  // Charge the coordinator's work only for the range's first check, of any kind. A range comes here again if it was
+  // rejected and another miner has computed it anew, but the simulated coordinator then still has its own result.
+  const bool is_first_check = !range.is_checked;
+  if (is_first_check) {
     range.is_checked = true;
     const std::size_t original = range.updates.front();
     const ShardRange shards = round.plan.shards[original];
@@ -98,8 +100,8 @@ Verdict::Kind VerifyUpdates::judge(const RoundState& round, RangeToVerify& range
   range.copies_needed = verdict.copies;
   range.is_open = needs_more_copies && range.miners_asked < rule_.maximum_copies();
   if (verdict.kind == Verdict::Kind::accepted) {
-    range.accepted = verdict.value;
-    range.is_checked = range.updates.size() > 1;
+    range.accepted = verdict.value;               // This label is the index of an update.
+    range.is_checked = range.updates.size() > 1;  // A single update is accepted on trust.
   }
   return verdict.kind;
 }
@@ -157,8 +159,8 @@ bool VerifyUpdates::is_lone_quorum(const RoundState& round, const RangeToVerify&
   return votes > 1;
 }
 
-// Records an offence if the update has failed its range's check, or is invalid. The aggregation screens only the
-// accepted update, so the other invalid ones must be found here.
+// Records an offence if the update has failed its range's check, or is invalid. The aggregation tests only the
+// accepted update for validity, so the other invalid ones must be found here.
 void VerifyUpdates::note_offence(RoundState& round, const RangeToVerify& range, std::size_t update) const {
   using enum RoundOffence::Kind;
   if (range.accepted == update) return;
@@ -188,8 +190,8 @@ VerifyUpdates::Decisions VerifyUpdates::decisions_of(const RoundState& round, st
         std::vector<MinerIndex>& miners = agrees ? decisions.passed : decisions.failed;
         miners.push_back(authors_[update].miner);
       }
-      // An honest update that agrees is doubtful only if it is invalid. The aggregation screens the accepted one.
       bool is_doubtful = !agrees || !authors_[update].is_honest;
+      // Any other update is doubtful if it is invalid. Skip the accepted one, which the aggregation will test.
       if (!is_doubtful && range.accepted != update) is_doubtful = !is_valid_update(round.updates.row(update));
       if (is_doubtful) decisions.doubtful.emplace_back(index, update);
     }
@@ -243,7 +245,7 @@ void VerifyUpdates::finish(RoundState& round) {
   metrics.set(kAcceptedResults, accepted_.size());
   for (const MinerIndex miner : failed) ++failed_checks_[miner];
 
-  // With pieces, a miner has many checks in a round. Replace their outcomes by one outcome for each miner.
+  // Replace `passed` and `failed` by one outcome for each miner, if its work is checked in many pieces.
   if (parts_.setup.protocol.pieces) {
     const VoteTally votes{parts_, round, ranges_};
     votes.weigh(round.offences);
@@ -252,7 +254,8 @@ void VerifyUpdates::finish(RoundState& round) {
   enter_outcomes_of_checks(parts_, round, passed, failed, runner_);
   std::ranges::stable_sort(round.offences, {}, &RoundOffence::holder);
 
-  // The original updates come first in the plan. If a later copy is accepted, its miner may have several updates.
+  // The plan begins with one original update for each range, and the copies follow. If a copy is accepted, its miner
+  // may have several updates.
   const bool has_accepted_copy = !accepted_.empty() && accepted_.back() >= ranges_.size();
   if (has_accepted_copy) round.one_update_per_miner = false;
 
@@ -264,7 +267,7 @@ void VerifyUpdates::finish(RoundState& round) {
   keep_updates(round.plan, round.updates, accepted_);
   verified_.accepted_shards += static_cast<double>(round.plan.shard_count());
   metrics.add(kLostShards, shards_to_verify_ - round.plan.shard_count());
-  // This cause is reported only if no update is left in the end.
+  // Note the cause in any case. It is reported only if no update is left in the end.
   if (!ranges_.empty()) round.why_no_update = "verification accepted no update";
 }
 

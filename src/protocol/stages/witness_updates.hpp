@@ -24,7 +24,8 @@ class WitnessUpdates final : public RoundStage {
       recording_.witness({Kind::update, round.plan.miner[update], hash_numbers(round.updates.row(update))});
     }
 
-    // Record whether this round is the last. A replay gets the recorded answer instead.
+    // Ask the optional callback `has_enough` whether this round is the last. decide() records the answer and returns
+    // it; in a replay, it returns the recorded answer instead.
     const bool has_enough = recording_.has_enough && recording_.has_enough();
     const bool is_last_round = recording_.decide({Kind::last, round.number, has_enough ? 1U : 0U}) != 0;
     if (is_last_round) round.ends_run = true;
