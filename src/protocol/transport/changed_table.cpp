@@ -59,7 +59,7 @@ std::optional<FaultyTransport::Changed> FaultyTransport::ChangedTable::take(cons
     slots_[gap] = slots_[next];
     gap = next;
   }
-  slots_[gap].key[0] = kNoSource;
+  slots_[gap].key[0] = kNoSource;  // This marks the slot as free.
   --size_;
   return value;
 }

@@ -16,7 +16,7 @@ void EnginePost::send(Conversation& /*conversation*/, std::span<const Errand> er
   for (const Errand& errand : errands) {
     context_->send(errand.target, static_cast<std::uint32_t>(errand.kind), errand.body, errand.bytes);
     if (!errand.timeout) continue;
-    // Set the errand's deadline. take_timer() recognises it by the kind `request`.
+    // Set the errand's deadline. take_timer() takes each timer of the kind `request` for a deadline.
     const engine::ScatterItem item{errand.tag, errand.slot};
     context_->set_timer(*errand.timeout, static_cast<std::uint32_t>(MessageKind::request), engine::Body::of(item));
   }
@@ -42,6 +42,7 @@ void EnginePost::receive(const engine::Message& message, engine::Context& contex
   if (message.origin == engine::Origin::timer) {
     take_timer(message);
   } else {
+    // The message is a node's response.
     const Errand errand{.target = message.source, .tag = message.body.as<ResponseBody>().tag};
     conversation_of_(errand.tag).on_response(errand, *this, message.time);
   }
@@ -53,7 +54,7 @@ void EnginePost::serve(const engine::Message& message) {
       .target = message.target, .tag = message.body.as<std::uint64_t>(), .bytes = message.bytes, .body = message.body};
   Conversation& conversation = conversation_of_(errand.tag);
   const std::optional<Duration> busy = conversation.serve(errand, message.time);
-  if (!busy) return;
+  if (!busy) return;  // The node does not respond.
   const ResponseBody body{.tag = errand.tag, .began = message.time, .done = later(message.time, *busy)};
   context_->send(kCoordinator, static_cast<std::uint32_t>(MessageKind::response), engine::Body::of(body),
                  conversation.response_bytes(errand), *busy);

@@ -25,7 +25,8 @@ namespace stakemine::protocol {
       source, target, nodes, remedy_for_route(source, target, nodes)));
 }
 
-/// An actor after the last node is at the hub, but can only receive. \throws UserError if there is no route.
+/// Checks that the message goes from the coordinator to a node, or from a node to the hub. The nodes are the actors 1
+/// to `nodes`. Any later actor is at the hub too, but can only receive. \throws UserError if there is no route.
 inline void require_hub_route(engine::ActorId source, engine::ActorId target, std::size_t nodes) {
   const auto is_node = [nodes](engine::ActorId actor) { return actor != kCoordinator && actor <= nodes; };
   const bool has_route = is_node(target) ? source == kCoordinator : is_node(source);

@@ -11,7 +11,8 @@
 
 namespace stakemine::protocol {
 
-/// As Conversation::computation(). \param workload must outlive the result.
+/// Returns a function that computes these updates, which all belong to one miner. It is null if updates have no
+/// numbers, or if the workload must compute them in order. \param workload must outlive the result.
 [[nodiscard]] inline Conversation::Computation compute_planned(Workload& workload, const WorkPlan& plan,
                                                                IndexRange updates) {
   const std::size_t size = workload.update_size();

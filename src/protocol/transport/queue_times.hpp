@@ -19,6 +19,7 @@ class QueueTimes {
  public:
   explicit QueueTimes(std::size_t nodes) : latest_(nodes) {}
 
+  /// The request has waited for `delay` in the coordinator's queue before it departed.
   void note_request(std::uint32_t node, std::uint64_t tag, Duration delay) {
     latest_[node] = {tag, delay, kNever};
     if (keeps_all_) untaken_[{node, tag}] = latest_[node];
@@ -60,13 +61,15 @@ class QueueTimes {
   [[nodiscard]] bool has_reached(std::uint32_t node, std::uint64_t tag) const {
     return find(node, tag).second != kNever;
   }
-  /// Whether the queue explains why a response was missing at `ended`: the last known step of the node would have been
-  /// in time without it. \param done when the node finished, or would have; kNever if it never began.
+  /// Whether the queue explains why a response was missing at `ended`: without the request's delay, the node's last
+  /// known step would have been in time.
+  /// \param done when the node finished, or would have; kNever if it never began.
   [[nodiscard]] bool explains_lateness(std::uint32_t node, std::uint64_t tag, VirtualTime sent, VirtualTime done,
                                        VirtualTime ended) const {
     const Latest& request = latest_[node];
     if (request.tag != tag) return false;
-    if (request.reached != kNever) return request.reached - request.delay < ended;
+    const bool has_response_passed_links = request.reached != kNever;
+    if (has_response_passed_links) return request.reached - request.delay < ended;
     if (done != kNever) return done >= ended && done - request.delay < ended;
     // No step of the node is known, so blame the queue if it has taken more than half of the wait.
     return request.delay > (ended - sent) / 2;
@@ -78,7 +81,7 @@ class QueueTimes {
   struct Latest {
     std::uint64_t tag = 0;
     Duration delay{};
-    VirtualTime reached = kNever;
+    VirtualTime reached = kNever;  // when the response had passed the links
 
     void serialize(Archive& archive) { archive(tag, delay, reached); }
   };

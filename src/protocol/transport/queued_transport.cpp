@@ -69,7 +69,7 @@ VirtualTime QueuedTransport::next_event() const {
 }
 
 void QueuedTransport::advance(VirtualTime until, std::vector<engine::Message>& arrivals) {
-  const std::ptrdiff_t earlier = std::ssize(arrivals);
+  const std::ptrdiff_t earlier_arrivals = std::ssize(arrivals);
   passing_.clear();
   inner_.advance(until, passing_);
   for (const engine::Message& message : passing_) {
@@ -81,14 +81,18 @@ void QueuedTransport::advance(VirtualTime until, std::vector<engine::Message>& a
     reached_.push_back(message);
     if (times_ != nullptr) times_->note_response(miner_of(message.source), queued_tag(message), message.time);
   }
-  // Give their turns to the responses that could be handled before `until`. All that the coordinator has sent before
-  // them is known.
-  queue_responses(until - queue_.message_time() - Duration{1});
+
+  // Queue the responses that came early enough to be handled before `until`. No message that the coordinator has yet
+  // to send can get ahead of them.
+  const VirtualTime latest_in_time = until - queue_.message_time() - Duration{1};
+  queue_responses(latest_in_time);
+
+  // Deliver the responses that the coordinator has handled by then.
   while (!queued_.empty() && queued_.front().time < until) {
     arrivals.push_back(queued_.front());
     queued_.pop_front();
   }
-  std::sort(arrivals.begin() + earlier, arrivals.end(), engine::CommitOrder{});
+  std::sort(arrivals.begin() + earlier_arrivals, arrivals.end(), engine::CommitOrder{});
 }
 
 bool QueuedTransport::carry(const engine::Batch& batch, VirtualTime before, std::span<VirtualTime> arrivals) {
@@ -124,11 +128,13 @@ bool QueuedTransport::carry_responses(const engine::Batch& batch, std::span<Virt
   if (times_ != nullptr) {
     for (std::size_t i = 0; i < arrivals.size(); ++i) {
       const std::uint32_t node = miner_of(batch.nodes[i]);
-      // Note the request again, with the delay that is known. A request that does not travel has no entry yet.
+      // Make sure that the request has an entry, and keep its delay if it has one. A request that did not travel over
+      // the links has none yet.
       times_->note_request(node, batch.tag, times_->delay(node, batch.tag));
       times_->note_response(node, batch.tag, arrivals[i]);
     }
   }
+  // Delay each arrival until the coordinator has handled it.
   queue_.receive_all(arrivals, batch.runner, depth());
   return true;
 }

@@ -47,7 +47,8 @@ class QueuedTransport final : public engine::Transport {
 
  private:
   [[nodiscard]] network::QueueDepth* depth() const { return times_ != nullptr ? &times_->depth() : nullptr; }
-  /// Gives their turns to the responses that have passed the links up to this time.
+  /// Moves the responses that have passed the links up to this time from `reached_` to `queued_`. Each gets its turn:
+  /// the time at which the coordinator will have handled it.
   void queue_responses(VirtualTime latest);
   /// Delays messages of the coordinator that are due together.
   void queue_request(std::span<engine::Message> messages);
@@ -57,10 +58,10 @@ class QueuedTransport final : public engine::Transport {
   engine::Transport& inner_;
   network::MessageQueue queue_;
   QueueTimes* times_;
-  std::uint64_t tie_seed_ = 0;           // of the open request
-  std::deque<engine::Message> reached_;  // responses without a turn, with the times at which they passed the links
-  std::deque<engine::Message> queued_;   // responses with the times at which they will have been handled
-  std::vector<engine::Message> passing_;
+  std::uint64_t tie_seed_ = 0;            // of the open request
+  std::deque<engine::Message> reached_;   // responses without a turn, with the times at which they passed the links
+  std::deque<engine::Message> queued_;    // responses with the times at which they will have been handled
+  std::vector<engine::Message> passing_;  // working memory
   std::vector<VirtualTime> departures_;
 };
 

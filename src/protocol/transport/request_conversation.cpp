@@ -71,15 +71,17 @@ void RequestConversation::on_response(const Errand& errand, Post& post, VirtualT
   const Request& request = round_.request;
   arrivals_[*target] = now;
   close(*target, errand.really_done);
-  const bool is_met = request.condition != nullptr && request.condition->is_met_by(*target);
+  const bool meets_condition = request.condition != nullptr && request.condition->is_met_by(*target);
   ++responses_;
-  const bool has_enough = responses_ == request.required || is_met;
+  const bool has_enough = responses_ == request.required || meets_condition;
   if (!has_enough) return;
+
+  // If the order of simultaneous responses was drawn, this response is the last that counts.
   const bool has_drawn_order = request.tie_seed != 0;
   if (has_drawn_order) is_complete_ = true;
   if (is_complete_) return;
-  // Move the deadline to the next nanosecond. Without a drawn order, all responses of this moment count, as they do for
-  // the engine's scatter.
+
+  // Otherwise all responses of this moment count, as in the engine's scatter. Move the deadline to the next nanosecond.
   const VirtualTime next = later(now, Duration{1});
   if (next >= due_) return;
   due_ = next;

@@ -25,7 +25,8 @@ class RequestConversation final : public Conversation {
     return round_.request.conversation != nullptr ? *round_.request.conversation : *this;
   }
 
-  /// That conversation has ended. Counts its traffic, unless the stage's responses have it.
+  /// Takes the traffic of that conversation, which has ended. If it was the stage's own, this adds the traffic to the
+  /// round's metrics. Otherwise the stage's driver counts it, from responses().
   void take(Traffic traffic);
   /// For the stage; valid until the next request begins.
   [[nodiscard]] engine::Responses responses() const;
@@ -46,6 +47,7 @@ class RequestConversation final : public Conversation {
   [[nodiscard]] std::optional<std::uint32_t> target_of(const Errand& errand) const;
   [[nodiscard]] IndexRange updates_of(std::uint32_t target) const;
   /// Records that the target's errand has ended. The last one completes the request.
+  /// \param really_done when the node's thread has finished its work; absent in virtual time.
   void close(std::uint32_t target, std::optional<VirtualTime> really_done);
   /// Cancels the target's open errand, and closes it.
   void give_up(std::uint32_t target, Post& post);
@@ -56,8 +58,8 @@ class RequestConversation final : public Conversation {
   std::vector<VirtualTime> arrivals_;  // [targets], like the next one
   std::vector<bool> is_open_;
   std::uint64_t responses_ = 0, open_ = 0;
-  std::uint64_t tag_ = 0;  // 0 between requests
-  VirtualTime due_ = kNever;
+  std::uint64_t tag_ = 0;     // 0 between requests
+  VirtualTime due_ = kNever;  // the request's deadline
   bool is_complete_ = false;
   Traffic traffic_;
 };

@@ -9,7 +9,7 @@ namespace stakemine::protocol {
 
 void TransferStops::fail_with(const network::Availability& nodes, std::size_t count) {
   nodes_ = &nodes;
-  first_slots_.assign(count + 1, kNone);
+  first_slots_.assign(count + 1, kNone);  // The nodes are the actors 1 to `count`.
   // Reserve room for one failure of each node. A priority queue can only get it from a container.
   Schedule<engine::ActorId>::container_type room;
   room.reserve(count);
@@ -17,7 +17,7 @@ void TransferStops::fail_with(const network::Availability& nodes, std::size_t co
 }
 
 void TransferStops::open(const Errand& errand, VirtualTime now) {
-  // Handle the earlier failures first, because they do not concern this errand.
+  // Handle the earlier failures first, so that they do not stop this errand.
   if (now >= horizon_) take_failures_before(now);
   if (errand.slot >= slots_.size()) slots_.resize(errand.slot + std::size_t{1});
   Slot& slot = slots_[errand.slot];

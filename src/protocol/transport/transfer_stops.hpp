@@ -36,7 +36,8 @@ class TransferStops {
   void open(const Errand& errand, VirtualTime now);
   /// The links have taken a message of the errand in this slot (NetworkTransport::OnTransfer).
   void note_transfer(std::uint32_t slot, const engine::Message& message, std::uint32_t transfer) {
-    if (slots_[slot].errand != message.sequence) {
+    const bool has_errand_ended = slots_[slot].errand != message.sequence;  // The sequence number is the errand's id.
+    if (has_errand_ended) {
       note_late_transfer(message, transfer);
       return;
     }

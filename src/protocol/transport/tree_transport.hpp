@@ -50,7 +50,7 @@ class TreeTransport final : public engine::Transport {
 
   engine::Transport &tree_, &direct_;
   MinerIndex miners_;
-  bool is_in_tree_ = false;  // the last batch
+  bool is_in_tree_ = false;  // whether the last batch went to miners
 };
 
 }  // namespace stakemine::protocol
