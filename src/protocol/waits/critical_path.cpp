@@ -58,6 +58,7 @@ void CriticalPath::begin_request(const RoundState& round) {
   enter(round);
   tally_.extend({WaitKind::coordinator, round.request_sent});
   asks_miners_ = !request.targets.empty() && miner_of(request.targets.front()) < parts_.population.size();
+  // Visits are measured under the wall clock, where nothing simulates links or delays.
   measures_visits_ = asks_miners_ && setup.real_time == nullptr && setup.links && setup.links() == nullptr;
   // Prepare one entry of `visits_` for each miner that is asked.
   if (measures_visits_) {
@@ -100,6 +101,8 @@ void CriticalPath::complete(RoundTrip& trip) {
     if (trip.reached == kNever) trip.reached = trip.ended - trip.held;  // No thread has taken it from the mailbox.
   }
   if (queue() == nullptr) return;
+
+  // Add the request's delay in the coordinator's queue, and the time at which the response reached that queue.
   const auto [delay, returned] = queue()->take(trip.miner, trip.tag);
   trip.departed = later(trip.sent, delay);
   if (returned <= trip.ended) trip.returned = std::min(trip.returned, returned);
@@ -125,7 +128,7 @@ std::size_t CriticalPath::awaited_target(const Request& request, const engine::R
   }
   if (parts_.setup.tree != nullptr) {
     const auto awaited = parts_.setup.tree->awaited_index();
-    if (awaited) return *awaited;
+    if (awaited) return *awaited;  // It is absent if the aggregators only relay responses.
   }
   // Look for a response that has arrived just now, from the last target backwards.
   const std::span<const VirtualTime> arrivals = responses.arrivals;
@@ -146,7 +149,7 @@ std::size_t CriticalPath::awaited_target(const Request& request, const engine::R
   const bool has_enough = responses.count >= required;
   if (last && (has_enough || now - arrivals[*last] <= Duration{1})) return *last;
 
-  // Otherwise take the missing response that would have completed the request.
+  // Otherwise take the missing response that would have completed the request: if n are lacking, the nth to come.
   if (!request.given_up.empty()) keep_last_given_up(missing, request, now);
   const std::size_t lacking = std::min(missing.size(), required - responses.count);
   const auto completing = missing.begin() + static_cast<std::ptrdiff_t>(lacking - 1);
@@ -159,7 +162,7 @@ std::size_t CriticalPath::awaited_target(const Request& request, const engine::R
 
 Duration CriticalPath::lag_of(std::size_t target, const Request& request, const engine::Responses& responses,
                               VirtualTime now) const {
-  if (request.targets.size() < 2 || measures_visits_) return {};
+  if (request.targets.size() < 2 || measures_visits_) return Duration{0};
   const auto arrival_of = [&](std::size_t index) {
     if (parts_.setup.tree == nullptr) return responses.arrivals[index];
     // Estimate the arrival at the miner's aggregator, because the updates of a tree reach the coordinator together.
@@ -218,7 +221,8 @@ void CriticalPath::follow_target(const RoundState& round, const engine::Response
   }
 
   // Divide the trip into its causes, up to the end of the request or the failure of the leader.
-  std::vector<LinkWait> delays;
+  std::vector<LinkWait> delays;  // The divider lists here the transfers that others have delayed.
+  // The way to the miner is a download, but counts as an upload if it is part of an exchange among miners.
   const WaitKind outward = request.waits_for == WaitKind::upload ? WaitKind::upload : WaitKind::download;
   const RoundTripDivider::Options options{.travelling = request.travelling, .outward = outward, .delays = &delays};
   RoundTripDivider divider{parts_, tally_, trip, options};
@@ -231,6 +235,8 @@ void CriticalPath::follow_target(const RoundState& round, const engine::Response
   }
   divider.add_until(until);
   if (delays.empty()) return;
+
+  // Find the full links that have caused those delays, from the traffic of all trips of the request.
   const auto trip_at = [&](std::size_t index) { return trip_of_target(round, responses, index, now); };
   const RequestTrips all{.count = request.targets.size(), .at = trip_at};
   name_full_links(delays, all, *parts_.setup.links(), tally_);
@@ -245,30 +251,36 @@ void CriticalPath::restore_pause(const RoundTrip& trip) const {
 
 void CriticalPath::follow_trips() {
   if (trips_.empty()) return;
-  // Collect the delayed transfers, to find their full links among all trips. An asynchronous round uses the traffic of
-  // the run instead: it has only a few of the trips that share the links, but their traffic is steady.
+  // Let the divider list the transfers that others have delayed. An asynchronous round needs no such list: it knows
+  // only a few of the trips that share the links, so it uses the steady traffic of the whole run.
   std::vector<LinkWait> delays;
   RoundTripDivider::Options options;
   if (!parts_.setup.protocol.is_asynchronous()) options.delays = &delays;
   if (outages_) options.outages = &*outages_;
   const VirtualTime leader_fails = parts_.faults.leader_fails();
   const FailedShards failed{std::exchange(failures_, {})};
-  for (const ChainLink& link : chain_of_last(trips_, tally_.covered())) {
-    const RoundTrip trip = trips_[link.trip];
+
+  // Divide each trip of the chain into its causes, for as long as the next trip has waited for it.
+  for (const ChainLink& step : chain_of_last(trips_, tally_.covered())) {
+    const RoundTrip trip = trips_[step.trip];
     RoundTripDivider divider{parts_, tally_, trip, options};
     divider.add_wait_for_miner();
     restore_pause(trip);
     const Duration earlier_computing = tally_.computing();
-    divider.add_until(std::min(link.until, leader_fails));
+    divider.add_until(std::min(step.until, leader_fails));
     const bool is_sum = parts_.setup.protocol.accumulate && trip.shards.count == 0;
-    if (is_sum) continue;  // A sum is no work.
+    if (is_sum) continue;  // The trip only fetches the sum of earlier results.
     if (failed.is_retry(trip.shards, trip.sent)) tally_.count_retry(tally_.computing() - earlier_computing);
     tally_.add_work(trip.miner, trip.shards.count, parts_.workload.flops(trip.miner, trip.shards));
   }
+
+  // Find the full links that have caused the delays, from the traffic of all trips.
   if (!delays.empty()) {
     const auto trip_at = [this](std::size_t index) { return trips_[index]; };
+    // Say whether a miner may have had several transfers on its link at once.
     const bool share_own_links = has_several_trips_ || !trips_.have_all_arrived();
-    name_full_links(delays, {trips_.size(), trip_at, share_own_links}, *parts_.setup.links(), tally_);
+    name_full_links(delays, {.count = trips_.size(), .at = trip_at, .share_own_links = share_own_links},
+                    *parts_.setup.links(), tally_);
   }
   trips_.clear();
 }
@@ -282,6 +294,7 @@ std::optional<std::uint32_t> CriticalPath::cut_after_last_trip(VirtualTime now) 
 }
 
 void CriticalPath::follow_timer(const Request& request, VirtualTime now) {
+  // A request for work has no targets only if no miner could take it.
   const bool lacks_miners = request.asks_for_updates || request.waits_for == WaitKind::queue;
   if (lacks_miners) {
     tally_.extend_without_miners(now);
@@ -298,9 +311,7 @@ void CriticalPath::follow_timer(const Request& request, VirtualTime now) {
   tally_.extend({.kind = request.waits_for, .until = now, .missing = WorkOutcome::down});
 }
 
-// Counts this time as a direct exchange among miners, or as their downloads from a store. Both are named as parts of
-// the column `upload_s`, which includes exchanges among miners.
-void CriticalPath::name_exchange(Duration time) {
+void CriticalPath::count_exchange_time(Duration time) {
   if (parts_.setup.exchange.is_direct()) {
     tally_.count_exchange(time);
   } else if (asks_miners_) {
@@ -311,10 +322,12 @@ void CriticalPath::name_exchange(Duration time) {
 void CriticalPath::end_request(const RoundState& round, const engine::Responses& responses, VirtualTime now) {
   const Request& request = round.request;
   const std::uint64_t stage_tag = request.tag & kStageTag;
+  // This matters only if no miner is asked. Any targets are then validators.
   const bool waits_for_votes = !request.targets.empty() || stage_tag == kVoteTag || stage_tag == kRatingTag;
   const Duration earlier_uploads = tally_.uploads();
-  std::optional<std::uint32_t> cut;
+  std::optional<std::uint32_t> cut;  // the partition or outage that explains a timeout
   if (request.conversation != nullptr) {
+    // The stage has sent single messages, such as chunks, and has added their trips.
     cut = cut_after_last_trip(now);
     note_lag_of_last_trip();
     if (parts_.setup.lanes != nullptr && !trips_.empty()) parts_.setup.lanes->note_awaited(trips_.back().miner);
@@ -332,7 +345,10 @@ void CriticalPath::end_request(const RoundState& round, const engine::Responses&
   } else {
     follow_timer(request, now);
   }
-  if (request.waits_for == WaitKind::upload) name_exchange(tally_.uploads() - earlier_uploads);
+
+  // An exchange among miners counts as `upload_s`. Note which part of that column it is.
+  const bool is_exchange = request.waits_for == WaitKind::upload;
+  if (is_exchange) count_exchange_time(tally_.uploads() - earlier_uploads);
   // Count the time that is left as a timeout. Either the leader has failed, or probes have found no miner.
   const WorkOutcome missing = now > parts_.faults.leader_fails() ? WorkOutcome::down : WorkOutcome::lost;
   tally_.extend({.kind = WaitKind::timeout, .until = now, .missing = missing, .cut = cut});

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Records what each round waits for (waits.csv). A round is a sequence of requests. When one ends, this class finds
-/// the trips that have decided its length, and divides only these into causes.
+/// the trips that have decided its length, and divides only these into causes. A trip is one message to a miner, the
+/// miner's work, and its response. The tally adds up the round's time by cause: extend() gives a cause to all time that
+/// has none yet, up to a given moment.
 ///
 /// When the coordinator sends a request to many nodes, the response that arrives last is on the critical path. If the
 /// deadline passes first, a missing response is on the path instead: the one that would have completed the request. In
@@ -71,6 +73,7 @@ class CriticalPath {
   void serialize(Archive& archive) { archive(trips_, deepest_, waiting_updates_); }
 
  private:
+  /// When a request reached its target, and when the target's work was done.
   struct Visit {
     VirtualTime reached = kNever, done = kNever;
   };
@@ -103,19 +106,22 @@ class CriticalPath {
   [[nodiscard]] std::optional<std::uint32_t> cut_after_last_trip(VirtualTime now) const;
   /// Adds a request without targets to the tally.
   void follow_timer(const Request& request, VirtualTime now);
-  void name_exchange(Duration time);
+  /// Counts this time as a direct exchange among miners, or as their downloads from a store.
+  void count_exchange_time(Duration time);
 
   const RunParts& parts_;
-  // A chain of chunks begins behind the cursors of the original, which would replay all outages to go back.
+  // A copy of the nodes' availability, for looking back at a chain of chunks. The original has moved on in time, and
+  // would replay all outages to go back.
   std::optional<network::Availability> outages_;
   WaitTally tally_, of_assignment_;
   Round round_ = 0;  // of the tally
   TripLog trips_;
   std::vector<FailedShards::Failure> failures_;  // among the chunks in `trips_`
   bool has_several_trips_ = false;
-  std::vector<Stretch> proposed_;
+  std::vector<Stretch> proposed_;            // by propose()
   std::vector<Duration> waits_for_threads_;  // [miners]; empty in virtual time
-  std::uint64_t deepest_ = 0, waiting_updates_ = 0;
+  std::uint64_t deepest_ = 0;                // the most messages that have waited in a queue in this round
+  std::uint64_t waiting_updates_ = 0;
 
   // These members describe the current request.
   bool asks_miners_ = false, measures_visits_ = false;
