@@ -30,7 +30,7 @@ class FailedShards {
 
   /// Whether the first of these shards had failed when they were sent.
   [[nodiscard]] bool is_retry(ShardRange shards, VirtualTime sent) const {
-    // Go back through the failures that begin at or before the shard, for as long as any of them reaches it.
+    // Go back through the failures that begin at or before the first shard, while one of those left ends after it.
     const auto end = std::ranges::upper_bound(failures_, shards.first, {}, first_shard);
     auto index = static_cast<std::size_t>(end - failures_.begin());
     while (index > 0 && reach_[index - 1] > shards.first) {

@@ -12,8 +12,8 @@ namespace {
 
 using network::Direction;
 
-// Returns the bytes of one message of a trip that have passed during the delayed transfer. It assumes that the message
-// flows at a constant rate.
+// Returns how many bytes of the trip's request or response have flowed during the delayed transfer. It assumes that
+// they flow at a constant rate.
 double bytes_during(const LinkWait& delay, const RoundTrip& trip, Direction direction, const network::Network& links) {
   const bool is_request = direction == Direction::to_node;
   const VirtualTime departure = is_request ? trip.departed : trip.done;
@@ -25,21 +25,21 @@ double bytes_during(const LinkWait& delay, const RoundTrip& trip, Direction dire
     return later(departure, links.time_alone(transfer).value());
   };
   const std::uint64_t bytes = is_request ? trip.bytes : trip.response_bytes;
-  // The bytes begin to flow when an empty message would have arrived. Estimate the end of a message that never arrived.
-  const VirtualTime begin = end_alone(0);
+  const VirtualTime begin = end_alone(0);  // The bytes begin to flow when an empty message would have arrived.
+  // Estimate the end of a message that never arrived.
   if (end == kNever) end = std::max(trip.ended, end_alone(bytes));
   const Duration overlap = std::min(end, delay.until) - std::max(begin, delay.from);
   if (overlap <= Duration{0}) return 0;
   return static_cast<double>(bytes) * seconds(overlap) / seconds(end - begin);
 }
 
-/// A delayed transfer that stands for some of the delay of all, and the load of its links while it lasted.
+// Holds a sampled delayed transfer, and the load of the links on its route while it lasted.
 struct DelaySample {
   LinkWait delay;
   std::vector<network::RouteLink> route{};
-  std::vector<double> busy_s{};  // [route]; empty if there is no choice between links
+  std::vector<double> busy_s{};  // [route] the load of each link; empty if the route has under two links
 
-  // Adds the time that these bytes need to each link that their route shares with the route of the sample.
+  // Adds the load of a message that crosses these links. Only the links on the sample's route count.
   void add_bytes(double bytes, std::span<const network::RouteLink> links) {
     // Weigh a miner's own link a little less, so that a shared link that is as full comes before it.
     constexpr double kOwnLinkWeight = 1 - 1e-6;
@@ -47,12 +47,14 @@ struct DelaySample {
       const auto found = std::ranges::find(route, link.id, &network::RouteLink::id);
       if (found == route.end()) continue;
       const auto index = static_cast<std::size_t>(found - route.begin());
-      const double weight = link.name.empty() ? kOwnLinkWeight : 1;
+      const bool is_own_link = link.name.empty();
+      const double weight = is_own_link ? kOwnLinkWeight : 1;
       busy_s[index] += bytes / link.bandwidth_Bps * weight;
     }
   }
 
   [[nodiscard]] std::string fullest_link(const network::Network& links) const {
+    // Ask the network if no load was measured.
     if (busy_s.empty()) return links.fullest_link(delay.miner, delay.direction);
     const auto fullest = static_cast<std::size_t>(std::ranges::max_element(busy_s) - busy_s.begin());
     const std::string_view name = route[fullest].name;
@@ -60,26 +62,27 @@ struct DelaySample {
   }
 };
 
-// Returns a sample with the links of the transfer that others may have filled, and no load yet.
+// Returns a sample without load. Its route has only the links that other transfers may share.
 DelaySample sample_of(const LinkWait& delay, const RequestTrips& trips, const network::Network& links) {
   DelaySample sample{delay};
   links.add_route(delay.miner, delay.direction, sample.route);
   const auto is_own_link = [](const network::RouteLink& link) { return link.name.empty(); };
   if (!trips.share_own_links) std::erase_if(sample.route, is_own_link);
-  if (sample.route.size() > 1) sample.busy_s.resize(sample.route.size());
+  const bool needs_loads = sample.route.size() > 1;  // They only serve to choose among several links.
+  if (needs_loads) sample.busy_s.resize(sample.route.size());
   return sample;
 }
 
-// Adds the messages of all trips to the loads of the samples. The trips are packed, so all samples share one pass over
-// them.
+// Adds the messages of all trips to the loads of the samples. It reads each trip only once, because a trip may have to
+// be unpacked.
 void measure_loads(std::span<DelaySample> samples, const RequestTrips& trips, const network::Network& links) {
-  const auto has_no_choice = [](const DelaySample& sample) { return sample.busy_s.empty(); };
-  if (std::ranges::all_of(samples, has_no_choice)) return;
+  const auto needs_no_loads = [](const DelaySample& sample) { return sample.busy_s.empty(); };
+  if (std::ranges::all_of(samples, needs_no_loads)) return;
   std::vector<network::RouteLink> route;
   for (std::size_t index = 0; index < trips.count; ++index) {
     const RoundTrip trip = trips.at(index);
     for (DelaySample& sample : samples) {
-      if (has_no_choice(sample)) continue;
+      if (needs_no_loads(sample)) continue;
       for (const Direction direction : {Direction::to_node, Direction::to_hub}) {
         const double bytes = bytes_during(sample.delay, trip, direction, links);
         if (bytes <= 0) continue;

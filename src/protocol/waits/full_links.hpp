@@ -19,9 +19,9 @@ struct RequestTrips {
   bool share_own_links = false;  ///< whether a miner may have several transfers at once
 };
 
-/// Tells the tally the links of these delays. Some link on the way of a delayed transfer is full. So it is the one that
-/// has carried most for its bandwidth meanwhile, with each transfer at its mean rate. Of many delays, a few are
-/// sampled by their lengths. O(trips).
+/// Tells the tally which link has caused each delay. It blames the link on the transfer's route that has carried most
+/// for its bandwidth meanwhile, with each transfer at its mean rate. It examines only a few of the delays, which it
+/// samples by their lengths. O(trips).
 void name_full_links(std::span<const LinkWait> delays, const RequestTrips& trips, const network::Network& links,
                      WaitTally& tally);
 

@@ -8,10 +8,12 @@
 namespace stakemine::protocol {
 namespace {
 
-// Whether the cut has stopped a missing message. A message that was lost by chance says nothing about a later cut.
+// Whether the cut is the reason why a message is missing.
 bool is_stopped_by(const network::FirstCut& cut, const network::MessageFate& fate, VirtualTime departure,
                    VirtualTime limit) {
-  return fate.lost ? cut.time == departure : cut.time < limit;
+  // A message whose fate is to be lost from the start cannot be stopped by a later cut.
+  if (fate.lost) return cut.time == departure;
+  return cut.time < limit;
 }
 
 }  // namespace
@@ -21,17 +23,20 @@ network::Availability* RoundTripDivider::outages() const {
 }
 
 VirtualTime RoundTripDivider::add_part_alone(const Crossing& crossing) {
+  // Count only the part of the transfer between the covered time and the limit.
   const VirtualTime from = tally_.covered();
   const VirtualTime until = std::min(crossing.until, limit_);
   if (until <= from) return from;
+
+  // Compare the whole time of the transfer with its time alone. One that never arrives ends at the limit.
   const VirtualTime end = crossing.until == kNever ? until : crossing.until;
   const Duration whole = end - crossing.from;
   const Duration alone = crossing.alone - crossing.from;
-  const Duration rounding = Duration{2} + whole / 1'000'000'000;  // This is the accuracy of the solvers.
+  const Duration rounding = Duration{2} + whole / 1'000'000'000;  // The network's times may be off by this much.
   const bool was_delayed = alone < whole - rounding;
   VirtualTime alone_until = until;
   if (was_delayed) {
-    // Scale the time alone. If only a part of the transfer counts, both causes have their shares of that part.
+    // Scale the time alone by the share of the transfer that counts.
     const double counted_share = seconds(until - from) / seconds(whole);
     alone_until = from + duration_from_seconds(seconds(alone) * counted_share);
   }
@@ -49,13 +54,13 @@ void RoundTripDivider::add_wait_for_cut(Crossing& crossing, Duration delay) {
   const network::MessageHop hop = faults.hop_of(trip_.miner);
   const VirtualTime until = std::min(crossing.until, limit_);
   const network::FirstCut cut = faults.first_cut(hop, crossing.from);
-  if (cut.time >= until) return;
+  if (cut.time >= until) return;  // No cut has struck the transfer.
   // Take the longer of two times, because a message waits while its path is cut, and then for its next attempt.
   const Duration until_next_attempt = std::min(delay, until - cut.time);
   const Duration while_cut = faults.time_cut(hop, {cut.time, until});
   const Duration wait = std::max(until_next_attempt, while_cut);
   crossing.from += wait;
-  // Add the rest of the wait to the time alone. That lacks it if the message alone would have escaped a cut.
+  // Move the end alone by the part of the wait beyond `delay`, which that end includes already.
   if (wait > delay) crossing.alone = later(crossing.alone, wait - delay);
   add_timeout(crossing.from, trip_.miner, WorkOutcome::lost, cut.entry);
 }
@@ -69,14 +74,12 @@ void RoundTripDivider::add_wait_for_miner() {
   network::FirstCut cut;
   if (faults != nullptr) cut = faults->first_cut(faults->hop_of(trip_.miner), gap.from);
   if (cut.time >= gap.until) {
-    // Without a cut, count the gap as an absence of miners. On real threads without outages, the coordinator may have
-    // been late instead.
-    const bool is_absence = parts_.setup.real_time == nullptr || outages() != nullptr;
-    if (is_absence) tally_.extend_without_miners(gap.until);
+    // No cut lies in the gap, so count it as an absence of miners, unless the coordinator itself may have been late.
+    const bool may_be_late_coordinator = parts_.setup.real_time != nullptr && outages() == nullptr;
+    if (!may_be_late_coordinator) tally_.extend_without_miners(gap.until);
     return;
   }
-  // Count the time before the cut as an absence, and also the time for which the miner is down after it, even if it is
-  // cut off too. The rest of the gap is a timeout.
+  // Count as an absence the time before the cut, plus the time after it for which the miner is down.
   VirtualTime absent_until = cut.time;
   if (outages() != nullptr) {
     for (const auto effect : {crash, leave, pause}) {
@@ -85,6 +88,7 @@ void RoundTripDivider::add_wait_for_miner() {
     }
   }
   tally_.extend_without_miners(std::min(absent_until, gap.until));
+  // Count the rest of the gap as a timeout that the cut has caused.
   add_timeout(gap.until, trip_.miner, WorkOutcome::lost, cut.entry);
 }
 
@@ -93,8 +97,12 @@ bool RoundTripDivider::add_faults(Crossing& crossing, network::Direction directi
   network::MessageFate fate = faults.fate(trip_.miner, direction, trip_.tag, crossing.from);
   const network::MessageHop hop = faults.hop_of(trip_.miner);
   const bool is_missing = crossing.until == kNever;
+
+  // Note the cut that has stopped a missing message. A lasting cut is one that a message does not wait out.
   const network::FirstCut cut = faults.first_lasting_cut(hop, {crossing.from, limit_});
   if (is_missing && is_stopped_by(cut, fate, crossing.from, limit_)) cut_ = cut.entry;
+
+  // Find out when the message would have arrived with its faults, but without other transfers.
   const VirtualTime arrival_alone = faults.arrival_on(hop, fate, crossing.from, alone.value_or(Duration{0}));
   if (is_missing) {
     if (arrival_alone == kNever) return false;
@@ -119,8 +127,8 @@ bool RoundTripDivider::add_message(network::Direction direction) {
                     .until = is_request ? trip_.reached : trip_.returned};
   const bool arrives = crossing.until != kNever;
   const bool travels = is_request ? requests_travel(options_.travelling) : responses_travel(options_.travelling);
-  const bool is_on_path = crossing.from < limit_ && crossing.until > tally_.covered();
-  if (!travels || !is_on_path) return arrives;
+  const bool has_time_to_add = crossing.from < limit_ && crossing.until > tally_.covered();
+  if (!travels || !has_time_to_add) return arrives;
 
   // Find out when the transfer would have ended alone, and add the waits that faults have caused.
   const network::Network* const links = parts_.setup.links ? parts_.setup.links() : nullptr;
@@ -133,9 +141,11 @@ bool RoundTripDivider::add_message(network::Direction direction) {
     if (!gets_through) return false;
   }
 
-  // Add the time that the transfer needs alone. Other transfers on its links have caused the rest.
   const VirtualTime until = add_part_alone(crossing);
-  if (until <= tally_.covered()) return arrives;
+  const bool was_delayed = until > tally_.covered();
+  if (!was_delayed) return arrives;
+
+  // Add the delay by other transfers. Name its link, or leave that to the owner of the list of delays.
   const Duration added = until - tally_.covered();
   tally_.extend({WaitKind::shared_link, until});
   if (options_.delays != nullptr) {
@@ -165,29 +175,34 @@ bool RoundTripDivider::follows_miner_clock() const {
   return parts_.clocks && !requests_travel(options_.travelling);
 }
 
-VirtualTime RoundTripDivider::failure(VirtualTime sent, VirtualTime returned) const {
+VirtualTime RoundTripDivider::failure_time(VirtualTime sent, VirtualTime returned) const {
   if (outages() == nullptr || sent == kNever) return kNever;
+  // A miner with its own clock may have begun the work before the sending, so an earlier failure counts too.
   if (follows_miner_clock()) sent = std::min(sent, parts_.clocks->start_of(trip_.miner).free);
-  outages()->forget_before(trip_.miner, sent);
+  outages()->forget_before(trip_.miner, sent);  // This only speeds up the searches for outages.
   if (returned != kNever) return kNever;
   return outages()->fails_at(trip_.miner, sent);
 }
 
 void RoundTripDivider::add_until(VirtualTime until) {
-  // Follow the trip only until its miner fails or is cut off. A cut also ends the work of a miner that still computes.
-  const VirtualTime fails = failure(trip_.sent, trip_.returned);
+  // Follow the trip only until its miner fails.
+  const VirtualTime fails = failure_time(trip_.sent, trip_.returned);
   limit_ = std::min(until, fails);
-  if (parts_.silences && !trip_.has_arrived) {
+  // With heartbeats, stop also at a cut that has silenced the miner, even if the miner still computes.
+  const bool has_heartbeats = parts_.silences.has_value();
+  if (has_heartbeats && !trip_.has_arrived) {
     const network::FirstCut cut = parts_.silences->cut_before(trip_.miner, trip_.ended);
     limit_ = std::min(limit_, cut.time);
     cut_ = cut.entry;
   }
+
+  // Add the way to the miner, its work, and the way back.
   extend(WaitKind::queue, trip_.departed);
   const bool has_reached_miner = add_message(network::Direction::to_node);
   if (has_reached_miner) {
     if (follows_miner_clock()) {
-      const Duration idle = parts_.clocks->start_of(trip_.miner).idle;
-      extend(WaitKind::download, later(trip_.sent, idle), trip_.miner);
+      const Duration wait_for_download = parts_.clocks->start_of(trip_.miner).idle;
+      extend(WaitKind::download, later(trip_.sent, wait_for_download), trip_.miner);
     }
     add_work();
     const bool has_returned = add_message(network::Direction::to_hub);
@@ -200,9 +215,12 @@ void RoundTripDivider::add_until(VirtualTime until) {
 
 bool RoundTripDivider::add_leg(const network::TreeLeg& leg, WaitKind kind, std::optional<MinerIndex> miner) {
   if (leg.departed == kNever) return false;
+  // Add the time until the sender has the message and does not pause, and then the wait in its queue.
   extend(leg.follows_pause ? WaitKind::paused : kind, leg.due);
   extend(WaitKind::queue, leg.departed);
   if (leg.is_lost) return false;
+
+  // Add the time alone on the links, the delay by other transfers, and the wait in the receiver's queue.
   const Crossing crossing{
       .kind = kind, .miner = miner, .from = leg.departed, .alone = later(leg.departed, leg.alone), .until = leg.passed};
   const VirtualTime delayed_until = add_part_alone(crossing);
@@ -219,18 +237,19 @@ void RoundTripDivider::add_until(VirtualTime until, std::span<const network::Tre
   VirtualTime fails = kNever;
   if (is_last_hop) {
     miner = trip_.miner;
-    fails = failure(step.down.due, step.up.passed);
+    fails = failure_time(step.down.due, step.up.passed);
   } else if (step.up.passed == kNever) {
-    fails = step.fails;
+    fails = step.fails;  // The child is an aggregator, and its response never came.
   }
   until = std::min(until, step.stops);
   limit_ = std::min(until, fails);
 
-  // Look for a cut between the miner and the coordinator. Each cut of a hop on the way also lies between these two.
+  // Note the first cut between the miner and the coordinator, on whichever hop it lies.
   if (network::MessageFaults* const faults = parts_.setup.messages) {
     const network::FirstCut cut = faults->first_cut(faults->hop_of(trip_.miner), trip_.sent);
     if (cut.time < until) {
       cut_ = cut.entry;
+      // Stop at the cut if the request has never reached the miner.
       if (is_last_hop && trip_.reached == kNever) limit_ = std::min(limit_, cut.time);
     }
   }
@@ -242,10 +261,12 @@ void RoundTripDivider::add_until(VirtualTime until, std::span<const network::Tre
     if (is_last_hop) {
       extend(WaitKind::download, trip_.reached, miner);  // Faults may delay a message beyond its time on the links.
       add_work();
+      // A miner's response departs as soon as its work is done.
       up.due = trip_.done;
       up.departed = trip_.done;
     } else {
-      add_until(std::min(limit_, steps[1].up.handled), steps.subspan(1));
+      const VirtualTime child_has_response = steps[1].up.handled;
+      add_until(std::min(limit_, child_has_response), steps.subspan(1));
       limit_ = std::min(until, fails);  // The hops below have changed it.
     }
     (void)add_leg(up, WaitKind::upload, miner);

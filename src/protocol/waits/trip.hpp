@@ -16,10 +16,11 @@ namespace stakemine::protocol {
 
 struct RunParts;
 
-/// A time that never came is kNever. Others may lie after `ended`.
+/// Holds the times of a request to a miner and of its response. A time that never came is kNever. Other times may lie
+/// after `ended`.
 struct RoundTrip {
   MinerIndex miner = 0;
-  bool has_arrived = false;
+  bool has_arrived = false;  ///< the response
   std::uint64_t tag = 0;
   ShardRange shards{};
   std::uint64_t bytes = 0, response_bytes = 0;
@@ -46,7 +47,8 @@ struct LinkWait {
   Duration added{};  ///< to the critical path
 };
 
-/// Adds one trip to a tally, as far as it lies after the time that is covered.
+/// Adds one trip to a tally, as far as it lies after WaitTally::covered(). A *cut* is a time in which no message passes
+/// between two nodes. The time *alone* of a transfer is what it would need without other transfers.
 class RoundTripDivider {
  public:
   struct Options {
@@ -61,11 +63,11 @@ class RoundTripDivider {
   RoundTripDivider(const RunParts& parts, WaitTally& tally, const RoundTrip& trip, const Options& options)
       : parts_(parts), tally_(tally), trip_(trip), options_(options) {}
 
-  /// Adds the time before the sending, if no other trip has covered it. The miner's return has then allowed the trip.
+  /// Adds the gap between the covered time and the sending. In that gap, the coordinator has waited for the miner.
   void add_wait_for_miner();
-  /// For a miner that talks to the coordinator.
+  /// Adds the trip up to this time, for a miner that talks directly to the coordinator.
   void add_until(VirtualTime until);
-  /// For a miner below these hops of a tree.
+  /// Does the same for a miner below these hops of a tree. \param steps from the top down; each is one hop.
   void add_until(VirtualTime until, std::span<const network::TreeStep> steps);
 
  private:
@@ -73,40 +75,44 @@ class RoundTripDivider {
   struct Crossing {
     WaitKind kind = WaitKind::download;
     std::optional<MinerIndex> miner{};
-    VirtualTime from{}, alone{}, until{};  ///< `alone` is its end without other transfers
+    VirtualTime from{};
+    VirtualTime alone{};  ///< its end without other transfers; kNever if that is unknown
+    VirtualTime until{};  ///< its true end; kNever if it never arrives
   };
 
   void extend(WaitKind kind, VirtualTime until, std::optional<MinerIndex> miner = {}) {
     tally_.extend({kind, std::min(until, limit_), miner});
   }
-  /// Adds the part of a transfer that it would need alone. Returns until when other transfers have delayed it.
+  /// Adds the time that a transfer would need alone. Returns the end of the transfer, or `limit_` if that is earlier.
+  /// The time that is still uncovered until then is the delay by other transfers.
   [[nodiscard]] VirtualTime add_part_alone(const Crossing& crossing);
   /// Adds a wait for an update that can no longer come. Unlike extend(), it may go beyond `limit_`.
   void add_timeout(VirtualTime until, std::optional<MinerIndex> miner, WorkOutcome missing,
                    std::optional<std::uint32_t> cut);
-  /// Adds the time for which cuts have held a transfer, and removes it from the crossing.
-  /// \param delay is what faults would add to the transfer if it were alone.
+  /// Adds the time for which cuts have held a transfer, and moves the start of the crossing behind it.
+  /// \param delay is what retransmissions would add to the transfer if it were alone.
   void add_wait_for_cut(Crossing& crossing, Duration delay);
-  /// Adds the waits that the faults of a message have caused, and removes them from the crossing. Returns false if the
-  /// faults have lost the message. \param alone is its time on the links without other transfers, if that is known.
+  /// Adds the waits that the faults of a message have caused, and moves the start of the crossing behind them. Returns
+  /// false if the faults have lost the message. \param alone is its time alone on the links, if that is known.
   [[nodiscard]] bool add_faults(Crossing& crossing, network::Direction direction, std::optional<Duration> alone);
   /// These two add one message: of the trip, or of a hop in a tree. They return false if it never arrives.
   [[nodiscard]] bool add_message(network::Direction direction);
   [[nodiscard]] bool add_leg(const network::TreeLeg& leg, WaitKind kind, std::optional<MinerIndex> miner);
+  /// Adds the time until the miner's response departs.
   void add_work();
   /// Whether the miner begins by its own clock, because no request travels to it.
   [[nodiscard]] bool follows_miner_clock() const;
   /// Null if no miner has outages.
   [[nodiscard]] network::Availability* outages() const;
-  /// The time from which the update can no longer come because its miner is down.
-  [[nodiscard]] VirtualTime failure(VirtualTime sent, VirtualTime returned) const;
+  /// Returns when the miner crashes or leaves after the sending. It is kNever if the response has returned.
+  [[nodiscard]] VirtualTime failure_time(VirtualTime sent, VirtualTime returned) const;
 
   const RunParts& parts_;
   WaitTally& tally_;
   const RoundTrip& trip_;
   const Options& options_;
   VirtualTime limit_{};               // extend() adds no time after it
-  std::optional<std::uint32_t> cut_;  // that has kept a message from arriving, as in network::FirstCut
+  std::optional<std::uint32_t> cut_;  // the config's entry (network::FirstCut) whose cut has stopped a message
 };
 
 }  // namespace stakemine::protocol

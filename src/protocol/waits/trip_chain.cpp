@@ -15,7 +15,7 @@ std::optional<ChainLink> chunk_before(const TripLog& trips, std::size_t index) {
   const VirtualTime until = std::min(trip.ready, trip.ended);
   for (std::size_t earlier = index; earlier-- > 0;) {
     const RoundTrip other = trips[earlier];
-    if (other.ended < until) break;
+    if (other.ended < until) break;  // The trips before it have ended too early as well.
     if (other.miner == trip.miner && other.done == trip.ready) return ChainLink{earlier, until};
   }
   return {};
@@ -25,13 +25,15 @@ std::optional<ChainLink> chunk_before(const TripLog& trips, std::size_t index) {
 std::optional<ChainLink> cause_of_sending(const TripLog& trips, std::size_t index) {
   const RoundTrip trip = trips[index];
   const std::size_t ended_by_sending = trips.ended_before(later(trip.sent, Duration{1}));
-  const std::size_t end = std::min(index, ended_by_sending);
-  if (end == 0) return {};
-  // Among the trips that have ended at the same moment, prefer a failure that this trip retries, then a trip of the
-  // same miner, and then the first.
-  ChainLink cause{.trip = end - 1, .until = trips[end - 1].ended};
+  const std::size_t candidate_count = std::min(index, ended_by_sending);  // The cause also precedes it in the log.
+  if (candidate_count == 0) return {};
+  const std::size_t last = candidate_count - 1;
+  ChainLink cause{.trip = last, .until = trips[last].ended};
+
+  // Among the trips that have ended at the same moment as the last, prefer a failure that this trip retries, then a
+  // trip of the same miner, and then the first.
   std::pair best_match{false, false};
-  for (std::size_t earlier = end; earlier-- > 0;) {
+  for (std::size_t earlier = candidate_count; earlier-- > 0;) {
     const RoundTrip other = trips[earlier];
     if (other.ended != cause.until) break;
     // The difference wraps around, and so is too large, if the shard lies before the other range.
@@ -49,7 +51,8 @@ std::optional<ChainLink> cause_of_sending(const TripLog& trips, std::size_t inde
 
 std::vector<ChainLink> chain_of_last(const TripLog& trips, VirtualTime begin) {
   if (trips.empty()) return {};
-  std::vector<ChainLink> chain{{trips.size() - 1, trips.back().ended}};
+  const ChainLink last{.trip = trips.size() - 1, .until = trips.back().ended};
+  std::vector<ChainLink> chain{last};
   for (;;) {
     std::optional<ChainLink> link = chunk_before(trips, chain.back().trip);
     if (!link) link = cause_of_sending(trips, chain.back().trip);

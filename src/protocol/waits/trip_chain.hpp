@@ -9,8 +9,8 @@
 namespace stakemine::protocol {
 
 struct ChainLink {
-  std::size_t trip = 0;
-  VirtualTime until{};  ///< from this time on, the next one no longer waits for it
+  std::size_t trip = 0;  ///< its index in the log
+  VirtualTime until{};   ///< the next trip of the chain waits for this one until then
 };
 
 /// Goes back from the last trip, each time to the one whose end allowed the sending. From a prefetched chunk that had

@@ -71,6 +71,8 @@ std::size_t significant_bytes_of(std::uint64_t word) {
 void TripLog::pack_latest() {
   std::array<TripWords, kTripsInBlock> rows;
   std::ranges::transform(latest_, rows.begin(), words_of);
+
+  // Find the smallest and the largest number of each column.
   TripWords smallest = rows.front();
   TripWords largest = rows.front();
   for (const TripWords& row : rows) {
@@ -80,9 +82,9 @@ void TripLog::pack_latest() {
     }
   }
 
-  // Write each column: its smallest number, the width of its differences in bytes, and the differences. The buffer has
-  // two more rows than the block, for the first two and the padding.
-  std::array<std::uint8_t, (kTripsInBlock + 2) * sizeof(TripWords)> bytes;
+  // Write each column: its smallest number, the width of its differences in bytes, and the differences.
+  constexpr std::size_t kExtraRows = 2;  // room for the smallest numbers, the widths and the padding
+  std::array<std::uint8_t, (kTripsInBlock + kExtraRows) * sizeof(TripWords)> bytes;
   std::uint8_t* end = bytes.data();
   const auto write = [&end](std::uint64_t word, std::size_t width) {
     std::memcpy(end, &word, kWordBytes);  // The next call overwrites the bytes beyond `width`.
@@ -115,6 +117,7 @@ const std::vector<RoundTrip>& TripLog::trips_of(std::size_t block) const {
     const std::uint64_t low_bytes = (std::uint64_t{1} << (8 * width)) - 1;
     return word & low_bytes;
   };
+  // Read each column: its smallest number, the width of its differences in bytes, and the differences.
   std::array<TripWords, kTripsInBlock> rows;
   for (std::size_t column = 0; column < rows.front().size(); ++column) {
     const std::uint64_t smallest = read(kWordBytes);

@@ -23,14 +23,16 @@ void WaitTally::extend(const Stretch& stretch) {
   covered_ = stretch.until;
   if (stretch.kind == WaitKind::compute) computing_ += share.time;
   if (stretch.kind == WaitKind::upload) uploads_ += share.time;
+  // Keep the cause of the longest timeout.
   if (stretch.kind == WaitKind::timeout && share.time > longest_timeout_) {
     longest_timeout_ = share.time;
     waits_.missing = stretch.missing;
     waits_.cut = stretch.missing == WorkOutcome::lost ? stretch.cut : std::nullopt;
   }
-  // Add the time to a recent share with the same cause, if there is one. A path often stays with one miner for many
-  // chunks, so this keeps the list short.
-  const std::size_t recent_count = std::min(shares_.size(), kWaitColumns.size());
+  // Add the time to a recent share with the same cause, if there is one. This keeps the list short while the path stays
+  // with one miner, which gives about one share of each kind.
+  const std::size_t kind_count = kWaitColumns.size();
+  const std::size_t recent_count = std::min(shares_.size(), kind_count);
   const auto recent = std::span{shares_}.last(recent_count);
   const auto same_cause = std::ranges::find(recent, share.cause, &Share::cause);
   if (same_cause != recent.end()) {
@@ -84,6 +86,7 @@ void WaitTally::fill_parts(double factor) {
     WaitPart& part = waits_.parts[kind];
     sums[kind] += time;
     part.time_s = factor * seconds(sums[kind]);
+    // Name the miner of the cause that has the most time of its kind.
     if (time <= largest[kind]) continue;
     largest[kind] = time;
     part.miner = cause.second;

@@ -20,7 +20,7 @@ struct Stretch {
   std::optional<MinerIndex> miner{};
   WorkOutcome missing = WorkOutcome::lost;  ///< the cause of a timeout
   Duration lag{};                           ///< as for WaitTally::add_lag
-  std::optional<std::uint32_t> cut{};       ///< as in RoundWaits
+  std::optional<std::uint32_t> cut{};       ///< the config's entry whose cut has caused a timeout (network::FirstCut)
 };
 
 class WaitTally {
@@ -35,7 +35,7 @@ class WaitTally {
   void extend_without_miners(VirtualTime until);
   /// The same for the time that other transfers add on this link.
   void extend_on_link(std::string link, VirtualTime until);
-  /// Gives its link to some time that extend() has added as `shared_link`.
+  /// Blames this link for some of the time that extend() adds as `shared_link`.
   void name_link(std::string link, Duration time);
   /// Returns the total time of the computing so far.
   [[nodiscard]] Duration computing() const { return computing_; }
@@ -47,15 +47,16 @@ class WaitTally {
   void count_fetch(Duration time) { fetches_ += time; }
   /// Records that this part of it was for a direct exchange among miners.
   void count_exchange(Duration time) { exchanges_ += time; }
-  /// Adds an assignment to the path. The last one has ended the collection.
+  /// Counts an assignment on the critical path. The miner of the last call becomes the round's `miner`.
   void add_work(MinerIndex miner, std::uint64_t shards, double flop);
   /// In one wait of the round, this miner has responded so long after all others.
   void add_lag(MinerIndex miner, Duration lag);
 
-  /// Returns the waits since begin(). \param factor multiplies all times.
+  /// Returns the waits since begin(). \param factor multiplies all times, to turn them into real seconds.
   [[nodiscard]] RoundWaits finish(double factor);
 
  private:
+  /// A part of the round's time that has one cause.
   struct Share {
     std::pair<WaitKind, std::optional<MinerIndex>> cause;
     Duration time;
@@ -67,7 +68,7 @@ class WaitTally {
   VirtualTime began_{}, covered_{};
   RoundWaits waits_;
   std::vector<Share> shares_;
-  std::vector<std::pair<std::string, Duration>> links_;
+  std::vector<std::pair<std::string, Duration>> links_;  // the name of each link, and the delay that it has caused
   std::map<MinerIndex, Duration> lags_;
   Duration absent_{}, longest_timeout_{}, computing_{}, retries_{};
   Duration uploads_{}, fetches_{}, exchanges_{};
