@@ -12,8 +12,7 @@
 namespace stakemine::study {
 namespace {
 
-// Hides from the judge what the releases before 0.10.0 did not consider. They ignored which faults had struck, never
-// tried longer time limits, tested safer limits only on slower hardware, and gave the last candidate no further seeds.
+// Hides from the judge what the releases before 0.10.0 did not consider.
 class OldJournalSource final : public CandidateSource {
  public:
   explicit OldJournalSource(CandidateSource& inner) : inner_(&inner) {}
@@ -30,15 +29,16 @@ class OldJournalSource final : public CandidateSource {
 
   // Runs the candidate as an old release did. An empty sample stands in for the runs that it did not make.
   std::optional<Sample> measure(SeedRange seeds, Hardware hardware) override {
-    if (has_ended_) return std::nullopt;
-    if (hardware == Hardware::slower_with_long_limits) return Sample{};
+    if (has_ended_) return std::nullopt;                                 // It gave the last candidate no further seeds.
+    if (hardware == Hardware::slower_with_long_limits) return Sample{};  // It never tried longer time limits.
     std::optional<Sample> sample = inner_->measure(seeds, hardware);
     if (!sample) {
+      // It tested a safer time limit only on slower hardware.
       const bool may_have_been_skipped = hardware == Hardware::as_described && rules().tests_margin;
       if (may_have_been_skipped) return Sample{};
       return std::nullopt;
     }
-    for (RunFacts& run : sample->runs) run.unobserved_faults.reset();
+    for (RunFacts& run : sample->runs) run.unobserved_faults.reset();  // It ignored which faults had struck.
     return sample;
   }
 
@@ -101,7 +101,7 @@ StoredRules stored_rules(const PlanConfig& plan, const TrialRecord* stored) {
   using Index = StoredRuleIndex;
   StoredRules rules;
   if (stored == nullptr) {
-    // Recognise a plan of 0.9.0 or later by its digits.
+    // Without a record, only the field `digits` tells a plan of 0.9.0 or later from an older one.
     rules.is_at_boundary = plan.digits.has_value();
     rules.has_old_judge = true;
     return rules;
@@ -110,14 +110,15 @@ StoredRules stored_rules(const PlanConfig& plan, const TrialRecord* stored) {
   // Pad the record with absent values, because that of 0.9.0 has only the first three.
   std::vector<std::optional<double>> values = stored->values;
   values.resize(Index::kCount);
-  rules.has_old_judge = !values[Index::kTestsMargin].has_value();
+  rules.has_old_judge = !values[Index::kTestsMargin].has_value();  // Later judges store this value.
   // An absent value differs from both 0 and 1, so `!= 0.0` defaults to true, and `== 1.0` to false.
   rules.is_stochastic = values[Index::kIsStochastic] != 0.0;
   rules.has_rare_faults = values[Index::kHasRareFaults] == 1.0;
   rules.has_own_rule = values[Index::kHasOwnRule] == 1.0;
   rules.tests_margin = values[Index::kTestsMargin] != 0.0 && is_time_limit_field(plan.pointer);
   const double seeds = values[Index::kMaxSeeds].value_or(0);
-  if (seeds > 0) rules.max_seeds = static_cast<std::uint64_t>(std::min(seeds, double{kMostPlanSeeds}));
+  const bool has_stored_seeds = seeds > 0;
+  if (has_stored_seeds) rules.max_seeds = static_cast<std::uint64_t>(std::min(seeds, double{kMostPlanSeeds}));
   return rules;
 }
 
@@ -132,7 +133,7 @@ std::optional<JudgeRules> old_rules_of_designs(std::uint64_t format) {
   return JudgeRules{.max_seeds = 0, .is_at_boundary = false};
 }
 
-// 0.1.0 ran only the grid.
+// Whether the records are those of a finished study of 0.1.0, which ran only the trials of the grid.
 bool is_finished_grid(const ScaleStudy& study, std::span<const TrialRecord> records) {
   if (has_limit_search(records)) return false;
   const auto is_trial = [&](const TrialRecord& record) { return record.trial < study.trial_count(); };
@@ -150,21 +151,22 @@ experiment::FigureTraits traits_by_name(std::string_view path) {
   const std::string_view name = path.substr(path.rfind('/') + 1);
   experiment::FigureTraits traits = traits_of(path);
 
-  // Take the steady state away from the figures that had none.
+  // Turn today's traits into the old ones. First make the figures `plain` that had no steady state then.
   const bool is_newly_steady = traits.kind == FigureKind::steady && !was_steady_by_name(name);
   if (is_newly_steady || name == "busy_forward" || name == "busy_back") traits.kind = FigureKind::plain;
 
-  // Guess from its name whether lost work flatters a figure of the user's.
+  // For a figure of the user's, guess from its name whether a run can improve it by doing less work.
   if (traits.lost_work == unknown) {
     const bool is_time_or_bytes = name.ends_with("_s") || name.find("bytes") != std::string_view::npos;
     traits.lost_work = is_time_or_bytes ? flatters_run : no_gain;
   }
-  // Mark qualities and totals until a target as `counted`. They lifted the rule of useful work, on either side of a
-  // limit.
+  // Treat a quality, or a total until a target, like the useful work itself (`counted`). Any condition on such a figure
+  // switched off the implied condition on the useful work.
   const bool is_quality =
       name.starts_with("test_") || name == "train_loss" || name == "error_rate" || path.starts_with("scores/");
   if (is_quality || traits.lost_work == until_target) traits.lost_work = counted;
 
+  // A condition on one of these figures let the size of the job vary.
   traits.sizes_job = path == "speed_up" || path == "efficiency" || path == "parallel_efficiency";
   return traits;
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Keeps the trials of a study from computing a user's own work again. For other tasks, these functions do nothing.
+/// Keeps the trials of a study from computing a user's own work again. A trial then follows an *outline*, which stands
+/// in for the work. For other tasks, these functions do nothing.
 #pragma once
 
 #include "stakemine/experiment/config.hpp"
@@ -17,7 +18,8 @@ namespace stakemine::study {
   return is_simulated ? work : nullptr;
 }
 
-/// Whether "costs" has all that the times of the config's runs depend on.
+/// Whether the field "costs" of the work determines the times of a run. It does not if a metric of the work may stop
+/// the run.
 [[nodiscard]] inline bool costs_suffice(const experiment::ExperimentConfig& config) {
   const tasks::OwnWorkTask::Options* const work = simulated_work_of(config);
   return work != nullptr && work->costs && !experiment::stops_on_work_metric(config);

@@ -30,8 +30,9 @@ namespace {
 using BatchClock = std::chrono::steady_clock;
 constexpr std::chrono::microseconds kShortestPause{20};
 constexpr std::chrono::microseconds kLongestPause{1000};
-// The index of a failure that belongs to no run. The failure of any run takes precedence over it.
+// Stands for the run's index if a failure belongs to no run. It is the largest index, so a run's failure is preferred.
 constexpr std::size_t kNoRunIndex = SIZE_MAX;
+constexpr std::size_t kFirstRankIndex = 0;
 
 void store_ended_run(const RunBatch& batch, const EndedRun& run) {
   Archive result{run.result};
@@ -58,8 +59,8 @@ std::string wait_for_rank_message(StudyRanks& ranks, std::size_t rank, const std
   throw Interrupted{};
 }
 
-// Waits briefly for a run of this rank to end, so that the caller can look for messages in between. A rank looks for
-// them less often while its cores have work.
+// Waits for a run of this rank to end, but only briefly, because the caller must also poll for messages. An idle rank
+// polls sooner, since only a message can bring it work.
 std::optional<EndedRun> next_ended_on_rank(RunThreads& local_runs, BatchClock::time_point idle_since) {
   const BatchClock::duration patience = local_runs.is_idle() ? pause_of_wait(idle_since) : kLongestPause;
   return local_runs.next_ended(patience);
@@ -92,7 +93,7 @@ class FirstRank {
   void run() {
     while (expects_results()) noting_failure(kNoRunIndex, [this] { serve(); });
     if (failure_) std::rethrow_exception(failure_);
-    if (stored_ < queue_.size()) throw Interrupted{};
+    if (stored_ < queue_.size()) throw Interrupted{};  // A stop has left some runs without a result.
     // End the grants with an empty message, and then send all results to the other ranks.
     for (std::size_t rank = 1; rank < rank_count_; ++rank) ranks_->send(rank, "");
     copy_from_first_rank(ended_);
@@ -110,8 +111,10 @@ class FirstRank {
     std::vector<RankResources> resources{local_resources(limits_, ranks_)};
     for (std::size_t rank = 1; rank < rank_count_; ++rank) {
       const std::string message = wait_for_rank_message(*ranks_, rank, limits_.stop);
+      // A rank that has finished its study sends an empty message. It asks for no runs, so it fails the check below.
+      const bool has_finished_study = message.empty();
       std::size_t run_count = 0;
-      if (!message.empty()) {
+      if (!has_finished_study) {
         RankResources& of_rank = resources.emplace_back();
         Archive{message}(run_count, of_rank);
       }
@@ -128,7 +131,7 @@ class FirstRank {
     if (has_given_up()) local_runs_.drop_waiting_runs();
     if (!expects_results()) return;
     std::optional<EndedRun> ended = wait_for_local_run();
-    if (ended) noting_failure(ended->grant.index, [&] { store(0, std::move(*ended)); });
+    if (ended) noting_failure(ended->grant.index, [&] { store(kFirstRankIndex, std::move(*ended)); });
   }
 
   // A single process may wait longer than a rank, because it has no messages to look for.
@@ -152,7 +155,7 @@ class FirstRank {
   [[nodiscard]] bool may_grow() const { return batch_.grow && ranks_ == nullptr; }
   [[nodiscard]] bool has_given_up() const { return failure_ || limits_.stop.stop_requested(); }
 
-  // After a stop or a failure, only the local runs are waited for.
+  // Whether a result is still to come. After a stop or a failure, only those of the local runs count.
   [[nodiscard]] bool expects_results() const {
     if (!local_runs_.is_idle()) return true;
     return stored_ < queue_.size() && !has_given_up();
@@ -179,7 +182,7 @@ class FirstRank {
       for (std::size_t rank = 0; rank < rank_count_; ++rank) {
         std::optional<RunGrant> grant = queue_.take(rank);
         if (!grant) continue;
-        if (rank == 0) {
+        if (rank == kFirstRankIndex) {
           local_runs_.add(*grant);
         } else {
           ranks_->send(rank, packed(*grant));
@@ -209,7 +212,7 @@ class FirstRank {
   RunQueue queue_;
   RunThreads local_runs_;
   BatchClock::time_point last_stored_ = BatchClock::now();
-  std::vector<EndedRun> ended_;  // for the other ranks
+  std::vector<EndedRun> ended_;  // all results, which the other ranks get at the end
   std::size_t stored_ = 0;
   std::size_t failed_index_ = 0;
   std::exception_ptr failure_;
@@ -219,7 +222,7 @@ class FirstRank {
 void make_granted_runs(RunThreads& local_runs, StudyRanks& ranks) {
   auto last_sent = BatchClock::now();
   while (true) {
-    if (const std::optional<std::string> message = ranks.receive(0)) {
+    if (const std::optional<std::string> message = ranks.receive(kFirstRankIndex)) {
       if (message->empty()) return;
       RunGrant grant;
       Archive{*message}(grant);
@@ -229,7 +232,7 @@ void make_granted_runs(RunThreads& local_runs, StudyRanks& ranks) {
     std::optional<EndedRun> ended = next_ended_on_rank(local_runs, last_sent);
     if (!ended) continue;
     if (ended->failure) std::rethrow_exception(ended->failure);
-    ranks.send(0, packed(*ended));
+    ranks.send(kFirstRankIndex, packed(*ended));
     last_sent = BatchClock::now();
   }
 }
@@ -238,7 +241,7 @@ void make_granted_runs(RunThreads& local_runs, StudyRanks& ranks) {
 void work_for_first_rank(const RunBatch& batch, const BatchLimits& limits, StudyRanks& ranks) {
   std::size_t run_count = batch.count;
   RankResources resources = local_resources(limits, &ranks);
-  ranks.send(0, packed(run_count, resources));
+  ranks.send(kFirstRankIndex, packed(run_count, resources));
 
   RunThreads local_runs = local_run_threads(batch, limits, &ranks);
   make_granted_runs(local_runs, ranks);
@@ -253,9 +256,9 @@ void work_for_first_rank(const RunBatch& batch, const BatchLimits& limits, Study
 bool run_batch(const RunBatch& batch, const BatchLimits& limits) try {
   if (batch.count == 0) return true;
   if (has_shared_queue()) return join_shared_queue(batch);
-  if (!ranks_of_study().is_connected()) return false;
+  if (!ranks_of_study().is_connected()) return false;  // An earlier batch was interrupted.
 
-  const engine::WaitingCaller waiting;
+  const engine::WaitingCaller waiting;  // It tells the engine that this thread may block while others make the runs.
   const BatchLimits allowed{engine::affordable_threads(limits.threads), limits.memory_bytes, limits.stop};
   if (ranks_of_study().is_first()) {
     FirstRank{batch, allowed, StudyRanks::current()}.run();
@@ -264,7 +267,7 @@ bool run_batch(const RunBatch& batch, const BatchLimits& limits) try {
   }
   return true;
 } catch (const Interrupted&) {
-  ranks_of_study().disconnect();
+  ranks_of_study().disconnect();  // The ranks are out of step, so they must exchange no further messages.
   return false;
 }
 
@@ -276,7 +279,7 @@ unsigned batch_threads(unsigned threads) {
 
 std::size_t batch_width(unsigned threads) {
   std::size_t width = batch_threads(threads) * ranks_of_study().count();
-  copy_from_first_rank(width);
+  copy_from_first_rank(width);  // The ranks may differ in their cores, but must agree on the width.
   return width;
 }
 

@@ -17,9 +17,9 @@ RunQueue::RunQueue(const std::vector<RunNeeds>& runs, std::vector<RankResources>
 void RunQueue::add(const std::vector<RunNeeds>& runs) {
   if (runs.empty()) return;
   runs_.insert(runs_.end(), runs.begin(), runs.end());
-  while (order_.size() < runs_.size()) order_.push_back(order_.size());
+  for (std::size_t run = order_.size(); run < runs_.size(); ++run) order_.push_back(run);
 
-  // Sort the waiting runs by priority. Among equals, those that need several threads come last.
+  // Sort the waiting runs by priority. Among equals, those that need several threads on rank 0 come last.
   const auto waiting = std::span{order_}.subspan(taken_);
   const auto sort_key = [this](std::size_t run) {
     const bool needs_several_threads = min_threads(run, 0) > 1;
@@ -61,11 +61,12 @@ unsigned RunQueue::fair_threads(std::size_t rank) const {
 bool RunQueue::has_threads_for(std::size_t rank, unsigned threads) const {
   const unsigned available = ranks_[rank].threads;
   const RankUse& use = rank_use_[rank];
-  // Let a second run wait for each thread of the other ranks, so that they do not idle until the next grant arrives.
+  // Double the capacity of a rank other than the first. A second run then waits there for each thread, so that no
+  // thread idles until the next grant arrives.
   const bool are_all_single_threaded = threads == 1 && use.threads == use.runs;
   const bool are_many_left = runs_.size() - taken_ >= 2 * all_threads_;
-  const bool may_wait_there = rank != 0 && are_all_single_threaded && are_many_left;
-  const unsigned capacity = may_wait_there ? 2 * available : available;
+  const bool may_hold_waiting_runs = rank != 0 && are_all_single_threaded && are_many_left;
+  const unsigned capacity = may_hold_waiting_runs ? 2 * available : available;
   return use.threads + threads <= capacity;
 }
 
@@ -79,7 +80,7 @@ std::optional<RunGrant> RunQueue::take(std::size_t rank) {
   MachineUse& machine = machine_use_[ranks_[rank].machine];
   const double memory_share = share_of_machine(run, rank);
   const bool exceeds_memory = machine.memory_share + memory_share > 1;
-  if (exceeds_memory && machine.runs > 0) return std::nullopt;
+  if (exceeds_memory && machine.runs > 0) return std::nullopt;  // An idle machine takes even a run that is too large.
 
   RankUse& use = rank_use_[rank];
   ++taken_;

@@ -66,7 +66,7 @@ class RunQueue {
   std::vector<std::size_t> order_;  // the indices of the runs, in the order in which they start
   std::size_t taken_ = 0;           // so many at the front of `order_` have been granted
   std::size_t all_threads_ = 0;
-  std::size_t open_runs_ = 0;  // those that had not ended when the last ones were added
+  std::size_t open_runs_ = 0;  // the waiting and the running runs, as counted by the last add()
   std::vector<RankUse> rank_use_;
   std::map<std::string, MachineUse> machine_use_;
 };

@@ -44,7 +44,7 @@ void RunThreads::start(const RunGrant& grant) {
   if (idle_.empty()) idle_.emplace_front();
 
   Worker& worker = idle_.front();
-  worker.run = {grant};
+  worker.run = EndedRun{.grant = grant};
   worker.memory_bytes = batch_.needs(grant.index).memory_bytes;
   make_room_for(worker.memory_bytes);
 
@@ -64,8 +64,8 @@ void RunThreads::start(const RunGrant& grant) {
 }
 
 void RunThreads::serve(Worker& worker, const std::stop_token& stop) {
-  const engine::DedicatedThread only_for_runs;
-  const auto has_run = [&] { return !worker.has_ended; };
+  const engine::DedicatedThread only_for_runs;  // It lets each run's coordinator use this thread instead of a new one.
+  const auto has_run = [&] { return !worker.has_ended; };  // start() clears the flag to hand over a run.
   while (!stop.stop_requested()) {
     std::unique_lock lock{mutex_};
     // Wait for an hour at a time. A wait without a time limit needs a newer C++ library than that of Red Hat 9.
@@ -78,6 +78,7 @@ void RunThreads::serve(Worker& worker, const std::stop_token& stop) {
 
 void RunThreads::make(Worker& worker) {
   try {
+    // Limit the run's default of "one thread per core" to the granted threads.
     const engine::DefaultThreads granted{worker.run.grant.threads};
     Archive result;
     batch_.run(worker.run.grant, result);
@@ -92,10 +93,10 @@ void RunThreads::make(Worker& worker) {
 }
 
 void RunThreads::make_room_for(double bytes) {
-  // All heaps together may keep this share of the memory. There are two for each thread, because oneTBB's threads have
-  // heaps too.
-  constexpr double kKeptShare = 0.25;
-  const double bytes_per_heap = kKeptShare * memory_bytes_ / (2 * threads_);
+  // Compute how much freed memory each heap may keep.
+  constexpr double kKeptShare = 0.25;        // of the memory, for all heaps together
+  const unsigned heap_count = 2 * threads_;  // oneTBB's threads have heaps too.
+  const double bytes_per_heap = kKeptShare * memory_bytes_ / heap_count;
 
   // Memory counts as scarce from the first run that needs more than a heap may keep.
   if (!is_memory_scarce_ && bytes > bytes_per_heap) {
@@ -104,6 +105,7 @@ void RunThreads::make_room_for(double bytes) {
   }
   if (!is_memory_scarce_) return;
 
+  // Release the freed memory if the needs of this run and of the running ones do not fit on top of the resident memory.
   double needed_bytes = bytes;
   for (const Worker& other : running_) needed_bytes += other.memory_bytes;
   const double resident_bytes = platform::resident_memory_bytes().value_or(0);

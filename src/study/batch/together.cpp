@@ -27,9 +27,9 @@ class SharedQueue {
 
   // Starts the search as the first part. Then wakes the parts and makes their runs in turn, until all parts have ended.
   void serve(const BatchLimits& limits, const std::function<void()>& search, const BatchRunner& runner) {
-    const bool has_fiber = start(search, std::nullopt);
+    const bool has_fiber = start(search, /*priority=*/std::nullopt);
     if (!has_fiber) {
-      search();
+      search();  // There is no room for a stack, so the search runs without a shared queue.
       return;
     }
     const auto make_queued_runs = [&] {
@@ -41,7 +41,8 @@ class SharedQueue {
       const bool can_go_on = !is_stopped_ && (failure_ || !runs_.empty());
       STAKEMINE_ASSERT(can_go_on, "parts wait only for runs and for each other");
       if (!failure_) noting_failure(make_queued_runs);
-      // Stop after a failure, but only here. A stopped part destroys its batch, so no run may still use that.
+      // Stop the parts after a failure. That is safe only here, where no run is active, because a stopped part destroys
+      // the batch that its runs use.
       if (failure_) is_stopped_ = true;
       runs_.clear();
       wake_parts();
@@ -60,7 +61,7 @@ class SharedQueue {
       // An outermost part has its index as its priority. An inner part inherits the priority of its parent.
       const std::size_t priority = awake_->priority.value_or(index);
       const bool has_fiber = start(body, priority);
-      if (!has_fiber) body();
+      if (!has_fiber) body();  // There is no room for a further stack, so the calling part does the work itself.
     }
     sleep_until([&] { return open_parts == 0; });
     rethrow_failure();
@@ -70,7 +71,7 @@ class SharedQueue {
   bool join(const RunBatch& batch) {
     if (is_stopped_) return false;
     std::size_t open_runs = batch.count;
-    const std::size_t priority = awake_->priority.value_or(0);
+    const std::size_t priority = awake_->priority.value_or(0);  // The search itself has none, and comes first.
     for (std::size_t index = 0; index < batch.count; ++index) {
       const std::scoped_lock lock{mutex_};
       runs_.push_back({.batch = &batch, .index = index, .priority = priority, .open_runs = &open_runs});

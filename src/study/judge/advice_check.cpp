@@ -24,7 +24,7 @@ std::optional<BeforeAndAfter> paired_mean(std::span<const ProbePair> pairs,
     sum.before += *figure(before);
     sum.after += *figure(after);
   }
-  const double count = std::max(1.0, static_cast<double>(pairs.size()));
+  const double count = std::max(1.0, static_cast<double>(pairs.size()));  // Without pairs, both means are 0.
   return BeforeAndAfter{sum.before / count, sum.after / count};
 }
 
@@ -60,11 +60,12 @@ ComparedFigure compare_rates(std::string_view metric, double before, double afte
   return ComparedFigure{metric, before, after, after / std::max(before, kStalledRate)};
 }
 
-// Whether both runs have speed-ups that are relative to the same serial time for a unit of work. This holds if their
-// median speeds and their shares of committed rounds are equal.
+// Whether the speed-ups of both runs have the same baseline. A speed-up is the serial time over the run's time, so the
+// baseline is the serial time for a unit of work. Requires that `after` has done work.
 bool have_comparable_speed_ups(const Probe& before, const Probe& after) {
   if (!before.speed_up || !after.speed_up) return false;
   const bool did_work_before = before.work > 0;
+  // Without work the baseline is unknown. Accept only a speed-up of 0, which is 0 against any baseline.
   if (!did_work_before) return *before.speed_up <= 0;
   const auto serial_time_per_work = [](const Probe& run) { return *run.speed_up * run.time_s / run.work; };
   const double ratio = serial_time_per_work(after) / serial_time_per_work(before);
@@ -75,8 +76,8 @@ double decisions_in_one_round(const Probe& run) {
   return run.decisions / run.rounds.value_or(1);
 }
 
-// Returns by how much a change does better than halving the loss of work. A loss counts as at least kNotableLoss. If
-// the change gets work done where none was, the margin is its useful share.
+// Returns by how much a change saves more lost work than it must. It must save half of the loss, and at least half of
+// kNotableLoss. If the change gets work done where none was, the margin is its useful share.
 double margin_of_saved_work(const Probe& before, const Probe& after) {
   const bool makes_work_possible = before.work <= 0 && after.work > 0;
   if (makes_work_possible) return after.useful_share;
@@ -85,7 +86,7 @@ double margin_of_saved_work(const Probe& before, const Probe& after) {
   return saving - required_saving;
 }
 
-// Pairs an aim with the constraint that these margins are not negative.
+// Pairs an aim with the constraint that the mean of these margins is not negative. A refuted one keeps no margins.
 std::pair<AdviceAim, Constraint> aim_with_constraint(AdviceAim aim, const std::vector<double>& margins) {
   if (ruling_on(margins) == Ruling::refuted) return {aim, kConstraintWithoutResult};
   return {aim, Constraint{.holds = true, .slack = statistics::mean(margins), .margins = margins}};
@@ -97,16 +98,17 @@ bool has_drift_in_miniature(const LongRun& run) {
 
 }  // namespace
 
-// If both runs do the same work, the gain is the ratio of their times. Otherwise it is the ratio of their speed-ups if
-// these are comparable, or else that of their useful rates.
 ComparedFigure compare(const Probe& before, const Probe& after) {
   const bool reached_target_before = before.time_to_target_s.has_value();
   const bool changes_work = after.work > 0 && std::abs(after.work - before.work) > kToleranceOfSameWork * before.work;
+  // Compare rates if the runs do different amounts of work. A time to a target needs no such correction.
   if (changes_work && !reached_target_before) {
     if (have_comparable_speed_ups(before, after)) return compare_rates("speed_up", *before.speed_up, *after.speed_up);
     if (before.useful_rate && after.useful_rate)
       return compare_rates("useful_rate", *before.useful_rate, *after.useful_rate);
   }
+
+  // Otherwise compare the times of the runs.
   const bool loses_target = reached_target_before && !after.time_to_target_s;
   const bool has_gain = after.time_s > 0 && after.work > 0 && !loses_target;
   const double gain = has_gain ? before.time_s / after.time_s : 0;
@@ -126,10 +128,11 @@ std::optional<SpeedFactor> mean_factor(std::span<const ProbePair> pairs) {
   std::vector<double> factors;
   for (const auto& [before, after] : pairs) {
     const double gain = compare(before, after).gain;
-    if (before.work > 0 && gain > 0) factors.push_back(gain);
+    const bool has_factor = before.work > 0 && gain > 0;  // The gain is 0 if the change does no work or loses a target.
+    if (has_factor) factors.push_back(gain);
   }
   if (factors.empty()) return std::nullopt;
-  if (factors.size() == 1) return SpeedFactor{factors.front()};
+  if (factors.size() == 1) return SpeedFactor{factors.front()};  // One seed gives no interval.
   return mean_of_factors(std::move(factors));
 }
 
@@ -139,10 +142,10 @@ bool has_not_failed(const Probe& before, const Probe& after) {
   return after.outcome == Outcome::learned || after.outcome == Outcome::completed;
 }
 
-// Compare the decisions of a round and not their totals, because a run that stops at a target may have fewer rounds.
 bool keeps_everything(const Probe& before, const Probe& after) {
   constexpr double kAll = 1 - 1e-9;  // allows for rounding errors
   const bool keeps_work = after.work >= kAll * before.work;
+  // Compare the decisions of a round and not their totals, because a run that stops at a target may have fewer rounds.
   const bool keeps_decisions = decisions_in_one_round(after) >= kAll * decisions_in_one_round(before);
   return keeps_work && keeps_decisions;
 }
@@ -177,13 +180,13 @@ double kept_share(std::span<const Probe> described, std::span<const Probe> other
 }
 
 bool loses_work(std::span<const ProbePair> pairs) {
-  // Compare the mean work that validators have rated. With a target, compare only the rated share: the time to the
-  // target includes the effect of less work in a round, but not that of missed ratings.
-  const bool reaches_target = paired_mean(pairs, &Probe::time_to_target_s).has_value();
-  const auto rated_figure = reaches_target ? &Probe::rated_share : &Probe::rated_work;
+  // Compare the mean rated work, which is the useful work less the part whose ratings came too late. If all runs reach
+  // a target, compare only the rated share, because the time to the target already reflects the amount of work.
+  const bool all_reach_target = paired_mean(pairs, &Probe::time_to_target_s).has_value();
+  const auto rated_figure = all_reach_target ? &Probe::rated_share : &Probe::rated_work;
   const BeforeAndAfter rated = *paired_mean(pairs, rated_figure);
   const bool falls_short = shortfall_of(rated.after, rated.before) > kToleratedShortfall;
-  // Excuse a change that does work, if no rating arrived before it either.
+  // Excuse the shortfall if the unchanged network has nothing rated either, and the changed one does some work.
   const bool is_excused = rated.before <= 0 && paired_mean(pairs, &Probe::work)->after > 0;
   if (falls_short && !is_excused) return true;
 
@@ -197,18 +200,19 @@ bool loses_work(std::span<const ProbePair> pairs) {
   return std::ranges::any_of(pairs, is_outlier);
 }
 
-// A model may lose one point of accuracy or AUC, or 1 % of its error. One that reaches the target is good enough.
 bool learns_less(std::span<const ProbePair> pairs) {
+  // A model may lose one point of accuracy or AUC, or its error may grow by 1 %. The rest allows for rounding.
   constexpr double kSameQuality = 0.01 + 1e-9;
   using enum experiment::Measure;
   const Probe& first_run = pairs.front().first;
   const bool has_quality = first_run.measure != time && first_run.quality.has_value();
   if (!has_quality) return false;
+  // A model is good enough if it reaches the target under every seed.
   const auto reaches_target = [](const ProbePair& pair) { return pair.second.time_to_target_s.has_value(); };
   if (std::ranges::all_of(pairs, reaches_target)) return false;
 
   const std::optional<BeforeAndAfter> quality = paired_mean(pairs, &Probe::quality);
-  if (!quality) return true;
+  if (!quality) return true;  // A run lacks the quality, which counts against the change.
   const bool is_higher_better = first_run.measure == accuracy || first_run.measure == auc;
   if (is_higher_better) return quality->before - quality->after > kSameQuality;
   return quality->after - quality->before > kSameQuality * std::abs(quality->before);
@@ -225,8 +229,9 @@ std::pair<AdviceAim, Constraint> best_aim(std::span<const ProbePair> pairs) {
   for (const auto& [before, after] : pairs) {
     const double gain = compare(before, after).gain;
     if (before.work > 0) {
+      // Refute the change if it does no work, or misses a target that was reached.
       if (gain <= 0) return {AdviceAim::speed, kConstraintWithoutResult};
-      speed_margins.push_back(std::log(gain / kLeastGain));
+      speed_margins.push_back(std::log(gain / kLeastGain));  // kLeastGain is the factor that is worth an advice.
     }
     const bool reaches_missed_target = after.time_to_target_s && !before.time_to_target_s;
     target_margins.push_back((reaches_missed_target ? 1 : 0) - kMinRescued);
@@ -282,20 +287,23 @@ void add_first_seed(const ProbePair& first, Remedy& remedy) {
 bool lasts_in_longer_runs(const LongRun& before, const LongRun& after, Remedy& remedy) {
   const bool holds_in_longer_runs = after.revised(Ruling::confirmed) == Ruling::confirmed;
   if (!holds_in_longer_runs) return false;
+  // Note the figures in which the short runs mislead.
   remedy.check->long_run_loss = after.differing_value("lost_share");
   remedy.check->long_run_round_s = after.differing_value("round_s");
+  // Accept the change if it has no gain to revise, or if the unchanged network stalls in longer runs.
   if (!remedy.factor || before.throughput_factor() <= 0) return true;
 
-  // The drift is the factor by which longer runs change the gain. Ignore only a small one. A drift has passed its own
-  // test against chance, so the wide interval of a few seeds does not excuse it.
+  // Compute the drift, which is the factor by which longer runs change the gain. A throughput factor is the throughput
+  // of the longer runs over that of the short ones. It is already tested against chance, so only its size matters here.
   const double drift = after.throughput_factor() / before.throughput_factor();
   if (std::abs(drift - 1) <= kNotableDrift) return true;
-  // Take only the direction of the drift from a miniature, which gives no figure for the real network.
+  // Use only the direction of a drift that was measured in a miniature, a small stand-in for the real network.
   if (has_drift_in_miniature(before) || has_drift_in_miniature(after)) return drift > 1;
 
   const double long_run_gain = drift * remedy.factor->value;
   remedy.check->long_run_gain = long_run_gain;
   if (drift < 1) return false;
+  // The gain grows, so scale the factor and its interval.
   remedy.factor->value = long_run_gain;
   std::optional<statistics::Interval>& interval = remedy.factor->interval;
   if (interval) interval = {drift * interval->low, drift * interval->high};

@@ -34,20 +34,24 @@ struct ComparedFigure {
 /// Whether the run with the change has a good outcome. A change is not blamed for a model that learns nothing, if the
 /// unchanged network learns nothing either.
 [[nodiscard]] bool has_not_failed(const Probe& before, const Probe& after);
-/// Whether the change keeps all the work and all the decisions of a round.
+/// Whether the change keeps all the work and all the decisions of a round. *Decisions* are the changes of the model,
+/// the committed rounds, and the ratings that arrive in time.
 [[nodiscard]] bool keeps_everything(const Probe& before, const Probe& after);
 /// Whether the changed network loses notably more of its job. It may then be faster only because it gives up sooner.
 [[nodiscard]] bool gives_up_sooner(std::span<const ProbePair> pairs);
-/// The share of its useful work and of its decisions that a changed network keeps on other hardware.
+/// The share of its useful work or of its decisions, whichever is less, that a network keeps on other hardware.
+/// \param described its runs on the hardware of the config.
 [[nodiscard]] double kept_share(std::span<const Probe> described, std::span<const Probe> other);
-/// Whether the change does too little work in the mean, or under one seed loses ten points more than its mean shows.
+/// Whether the change does too little work in the mean, or its useful share under one seed is ten points too low.
 [[nodiscard]] bool loses_work(std::span<const ProbePair> pairs);
 /// Whether the change gives a worse model. \param pairs at least one.
 [[nodiscard]] bool learns_less(std::span<const ProbePair> pairs);
-/// The aim with the best evidence, and the constraint that the change achieves it.
+/// Returns the aim that the change achieves with the best ruling, and the constraint that holds the evidence. Under
+/// each seed, the *margin* of an aim says by how much the change achieves it; it is negative if the change falls short.
 [[nodiscard]] std::pair<AdviceAim, Constraint> best_aim(std::span<const ProbePair> pairs);
 
-/// Returns a remedy in which only the factor and the means are set, also those of `check`. \param pairs at least one.
+/// Returns a remedy, which is an entry of the advice. Only its factor, its means and its `check` are set.
+/// \param pairs at least one.
 [[nodiscard]] Remedy remedy_of_means(std::span<const ProbePair> pairs, std::uint64_t nodes);
 /// Adds the figures that advice.json has of the first seed.
 void add_first_seed(const ProbePair& first, Remedy& remedy);

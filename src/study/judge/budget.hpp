@@ -19,6 +19,7 @@ class Budget {
   Budget(const ScaleStudy& study, double messages_of_curve)
       : total_(std::max(kMinDefaultBudget, kCurvesOfBudget * messages_of_curve)) {
     const ScaleOptions& options = study.options();
+    // `miniature` is the size of the small network that stands in for larger ones.
     const bool uses_only_real_sizes = options.miniature >= study.sizes().back();
     if (uses_only_real_sizes) total_ = INFINITY;
     if (options.budget) total_ = static_cast<double>(*options.budget);

@@ -43,7 +43,8 @@ struct SideEffects {
   std::vector<experiment::RunNote> new_warnings{};  ///< that most of its runs have, and few of those as written
 };
 
-/// Describes one line of the answer. Its means are those of the promise.
+/// Describes one line of the answer. Its means are those of the *promise*: the runs that measure the design again,
+/// under seeds that the search has not used.
 struct DecisionLine {
   DecidedDesign design;
   double wrong_share = 0;

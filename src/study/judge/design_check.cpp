@@ -20,10 +20,12 @@ class DesignSource final : public CandidateSource {
   bool run() && {
     try_as_candidate(*result_.chosen);
     const bool is_complete = ask_judge();
-    if (present_check().design.runs.empty()) result_.checks.pop_back();
+    const bool is_last_check_empty = present_check().design.runs.empty();  // A run for it was missing.
+    if (is_last_check_empty) result_.checks.pop_back();
     const DesignCheck* const best = best_tested(result_.checks);
     if (best != nullptr) {
       result_.chosen = best->index;
+      // Find the same check again without `const`, because longer runs may revise it.
       const auto index_of_check = static_cast<std::size_t>(best - result_.checks.data());
       check_in_longer_runs(result_.checks[index_of_check]);
     }
@@ -40,11 +42,12 @@ class DesignSource final : public CandidateSource {
   [[nodiscard]] DesignCheck& present_check() const { return result_.checks.back(); }
   void record(Ruling ruling) override { present_check().ruling = ruling; }
 
+  // Returns the rules for the present candidate, unless the journal of an old release dictates its own.
   JudgeRules rules() override {
     const std::size_t index = present_check().index;
     const Design& design = result_.designs[index];
-    const double shards = design.runs.front().work.value_or(RunWork{}).assigned;
-    const JudgeRules current_rules = JudgeRules::of(tools_.config(index), design.changes, shards);
+    const double assigned_shards = design.runs.front().work.value_or(RunWork{}).assigned;  // 0 in older journals
+    const JudgeRules current_rules = JudgeRules::of(tools_.config(index), design.changes, assigned_shards);
     return tools_.old_rules.value_or(current_rules);
   }
 
@@ -78,7 +81,7 @@ class DesignSource final : public CandidateSource {
                            .first_trial = {.seed = check.design.runs.front().seed},
                            .layout = goal_.layout,
                            .figures = watched_figures(goal_)};
-    // Take the runs as far as their seeds are consecutive. An axis of seeds leaves gaps.
+    // Take the runs up to the first gap in their seeds. Gaps occur if the sweep varies the seed itself.
     for (const RunView& run : check.design.runs) {
       const std::uint64_t next_seed = subject.first_trial.seed + subject.short_runs.size();
       if (run.seed != next_seed) break;
@@ -90,8 +93,8 @@ class DesignSource final : public CandidateSource {
     lacks_runs_ = lacks_runs_ || check.long_run->lacks_runs;
   }
 
-  // Whether the next design has more slack than the failed one under the seeds of the study, in each constraint that is
-  // in doubt. If not, it could pass only by luck.
+  // Whether the next design may be safer than the one whose check has just failed. If not, it could pass only by luck.
+  // \param next its runs under the seeds of the study.
   [[nodiscard]] bool may_be_safer(const Sample& next) const {
     const DesignCheck& failed = present_check();
     const Sample on_new_seeds = sample_of(goal_, failed.design);
@@ -102,10 +105,12 @@ class DesignSource final : public CandidateSource {
     const bool has_tested_time_limit = !failed.slower.runs.empty();
     if (has_chance_faults || has_tested_time_limit) return true;
 
+    // Demand more slack than the failed design had in the study, in each constraint that its check has left in doubt.
     for (std::size_t i = 0; i < on_study_seeds.constraints.size(); ++i) {
       const Constraint& in_check = on_new_seeds.constraints[i];
       const Constraint& in_study = on_study_seeds.constraints[i];
       const bool is_in_doubt = in_check.ruling() != Ruling::confirmed && in_check.varies();
+      // A slack that is equal under several seeds says nothing about the runs that differ.
       const bool is_slack_informative = in_study.varies() || on_study_seeds.runs.size() == 1;
       const bool has_no_more_slack = next.constraints[i].slack <= in_study.slack;
       if (is_in_doubt && is_slack_informative && has_no_more_slack) return false;
@@ -121,7 +126,7 @@ class DesignSource final : public CandidateSource {
     if (lacks_runs_ || has_had_check) return false;
     if (!standing_of(goal_, design).meets()) return false;
     if (!design.has_all_seeds) {
-      // Run the other seeds of the study, and then judge the design again.
+      // Run the seeds of the study after the first, which end where the judge's `seeds_` begin. Then try again.
       const SeedRange other_seeds{.first = 1, .count = seeds_.first - 1};
       design.has_all_seeds = tools_.fill(index, design, other_seeds, Hardware::as_described);
       lacks_runs_ = !design.has_all_seeds;
@@ -131,15 +136,16 @@ class DesignSource final : public CandidateSource {
     const bool must_be_safer = !result_.checks.empty() && !tools_.old_rules;
     if (must_be_safer && !may_be_safer(sample)) return false;
     judge_.learn_misses(sample);
-    result_.checks.push_back({index});
+    result_.checks.push_back({.index = index});  // The last check is that of the present candidate.
     return true;
   }
 
-  // Whether a further design may get a check. By the old rules, the present one must have a result and be refuted.
+  // Whether a further design may get a check.
   [[nodiscard]] bool may_check_further_design() const {
     constexpr std::size_t kMaxChecks = 8;
     constexpr std::size_t kMaxOldChecks = 5;
     if (!tools_.old_rules) return result_.checks.size() != kMaxChecks;
+    // An old release went on only if the present design was refuted and had a result.
     if (present_check().ruling != Ruling::refuted) return false;
     const bool has_result = criteria_of(goal_, present_check().design).has_value();
     return has_result && result_.checks.size() != kMaxOldChecks;

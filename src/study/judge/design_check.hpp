@@ -34,8 +34,8 @@ struct DesignTools {
   std::function<bool(std::size_t, Design&, SeedRange, Hardware)> fill;
   /// May add designs, and name one that avoids the failure of this check.
   std::function<std::optional<std::size_t>(const DesignCheck&)> propose{};
-  std::optional<JudgeRules> old_rules{};
-  SearchRuns* long_runs = nullptr;  ///< makes the longer runs; null: there are none
+  std::optional<JudgeRules> old_rules{};  ///< present if the journal is from before 0.10.0
+  SearchRuns* long_runs = nullptr;        ///< makes the longer runs; null: there are none
 };
 
 /// Adds the checks, and makes the design to use the chosen one. \param seeds the first new ones; all earlier ones are

@@ -14,20 +14,24 @@ Goal goal_of_plan(const PlanConfig& plan, const config::Condition& condition) {
   std::vector<std::string> paths;
   const auto require = [&](const config::Condition& written) {
     const std::size_t metric = paths.size();
-    goal.requirements.push_back({.figure = {written.figure, written.figure, metric}, .condition = written});
+    goal.requirements.push_back(
+        {.figure = {.name = written.figure, .path = written.figure, .metric = metric}, .condition = written});
     paths.push_back(written.figure);
   };
   require(condition);
   for (const config::Condition& further : plan.further_conditions) require(further);
+  // Describe the records of the runs. An old journal needs the traits that its release derived from a figure's name.
   const RecordLayout::TraitsOf traits = plan.has_old_journal ? traits_by_name : traits_of;
   goal.layout = {RecordLayout::Kind::plan, std::move(paths), traits};
   return goal;
 }
 
 void complete_goal(Goal& goal, const PlanConfig& plan, std::span<const PlanAttempt> first) {
-  Variation variation{.paths = {config::pointer_tokens(plan.pointer)}, .is_one_number = true};
   std::vector<Design> designs;
   for (const PlanAttempt& attempt : first) designs.push_back(design_of(goal, attempt));
+
+  // Describe what the plan varies, and read from the runs which features its config has.
+  Variation variation{.paths = {config::pointer_tokens(plan.pointer)}, .is_one_number = true};
   for (const Design& design : designs) {
     for (const RunView& run : design.runs) {
       if (run.has_stop) variation.has_stop = true;
@@ -54,6 +58,7 @@ void judge_attempt(const Goal& goal, PlanAttempt& attempt) {
   attempt.may_meet = sample_of(goal, design).may_hold();
   attempt.mean = design.pooled(0);  // Metric 0 is the figure of the first condition.
 
+  // Store the means of the further conditions that the user has written, and note which implied ones fail.
   attempt.further_means.clear();
   const auto further_requirements = std::span{goal.requirements}.subspan(1);
   for (const Requirement& requirement : further_requirements) {
@@ -63,9 +68,9 @@ void judge_attempt(const Goal& goal, PlanAttempt& attempt) {
       continue;
     }
     if (requirement.holds(*figure)) continue;
-    // Note which implied requirement fails. It demands either useful work, or that the runs reach their "stop_when".
+    // An implied requirement demands either useful work, or that the runs reach their "stop_when".
     if (requirement.work) {
-      attempt.loses_too_much = attempt.mean.has_value();
+      attempt.loses_too_much = attempt.mean.has_value();  // An attempt without a result fails for that reason instead.
     } else {
       attempt.misses_stop = true;
     }

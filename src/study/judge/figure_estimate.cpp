@@ -14,35 +14,41 @@ std::map<std::uint64_t, std::vector<Observation>> by_setting(std::span<const Obs
   return settings;
 }
 
-// Returns how much the jackknife adds to the linearised deviation of a run, as a multiple of that. The run's leverage
-// is its share of the time for the rate, and its share of the work for the inverse of the rate. The smaller one is
-// taken, because with equal times or equal work one of the two is a plain mean.
+// Returns the share by which the jackknife enlarges the deviation of a run from the pooled rate.
+// \param weight the run's time over the mean time. \param relative_value its rate over the pooled rate.
 double jackknife_excess(double weight, double relative_value, double runs) {
-  const double leverage = weight * std::min(1.0, relative_value);  // 1 for an average run
-  const bool needs_correction = leverage > 1 && leverage < runs;
+  // The leverage is the run's time or its work, relative to the mean run. Take the smaller one, because the estimate
+  // is a plain mean, of the rate or of its inverse, if all runs have the same time or the same work.
+  const double leverage = weight * std::min(1.0, relative_value);
+  const bool needs_correction = leverage > 1 && leverage < runs;  // At `runs`, the other runs have no weight at all.
   if (!needs_correction) return 0;
+  // The jackknife multiplies the deviation by (runs − 1) / (runs − leverage). Return that factor less 1.
   return (leverage - 1) / (runs - leverage);
 }
 
 // Returns the 95 % interval of the sample's mean. It is Student's, with corrections for rates and losses.
+// \param assignments_at_risk the number of assignments in all runs that a random fault could have struck.
 std::optional<statistics::Interval> interval_of_sample(const Estimator& estimator, std::span<const double> sample,
                                                        double assignments_at_risk) {
   const bool is_rate = estimator.kind == FigureKind::rate;
   const bool is_loss = estimator.kind == FigureKind::loss;
   std::optional<statistics::Interval> interval = statistics::student_interval(sample, estimator.range);
-  if (!interval) return interval;
+  if (!interval) return interval;  // A single seed has no interval.
   if (!is_rate && !is_loss) return interval;
 
-  // Compute the upper end on a logarithmic scale. A rate's interval is symmetric on that scale.
+  // Move the upper end to mean · exp(half width / mean), which is that of the interval of log(mean) by the delta
+  // method. A rate gets the matching lower end too.
   const double mean = statistics::mean(sample);
   if (mean > 0) {
-    const double unbounded_high = statistics::student_interval(sample).value_or(*interval).high;
-    const double factor = std::exp(unbounded_high / mean - 1);
+    // Take the half width from an interval that the range has not clipped. It exists, since the clipped one does.
+    const statistics::Interval unclipped = *statistics::student_interval(sample);
+    const double relative_half_width = unclipped.high / mean - 1;
+    const double factor = std::exp(relative_half_width);
     interval->high = mean * factor;
     if (is_rate) interval->low = mean / factor;
   }
-  // Apply the rule of three: even if no run has lost much, 3 of n assignments may be lost (Hanley and Lippman-Hand
-  // 1983).
+  // Apply the rule of three: even if none of n assignments was lost, the true share may be 3 / n (Hanley and
+  // Lippman-Hand 1983).
   if (is_loss && assignments_at_risk > 0) interval->high = std::max(interval->high, 3 / assignments_at_risk);
   // End the interval with the range of the figure, but not below the mean.
   const double ceiling = std::max(mean, estimator.range.high);
@@ -56,10 +62,10 @@ bool is_clearly_positive(std::span<const double> sample) {
 }
 
 // Whether all n values of `more` lie above all m values of `less`, and the seeds are too many for that to be chance.
-// This is Wilcoxon's rank-sum test for samples that do not overlap. By chance, one of (n + m choose n) orders puts all
-// of the first above the second, so the test needs four seeds on each side.
+// This is Wilcoxon's rank-sum test for samples that do not overlap.
 bool is_above_in_all_runs(const FigureEstimate& more, const FigureEstimate& less) {
-  double orders = 1;  // (n + m choose n)
+  // Count the (n + m choose n) orders in which the two samples can interleave. Only one has all of `more` on top.
+  double orders = 1;
   for (std::size_t i = 1; i <= less.by_seed.size(); ++i)
     orders *= static_cast<double>(more.by_seed.size() + i) / static_cast<double>(i);
   const double two_sided_p_value = 2 / orders;
@@ -82,6 +88,7 @@ bool is_far_outside(const FigureEstimate& single, const FigureEstimate& several)
   if (log_ratios.size() < kMinRuns || !std::isfinite(mean)) return false;
   if (single.has_chance_faults) return false;  // A fault can put a run anywhere.
   const double error_of_mean = statistics::student_interval(log_ratios)->high - mean;
+  // A prediction interval from n runs is √(n + 1) times as wide as the confidence interval of their mean.
   const double error_of_prediction = error_of_mean * std::sqrt(static_cast<double>(log_ratios.size() + 1));
   return std::abs(mean) > std::log(2) + error_of_prediction;
 }
@@ -89,7 +96,8 @@ bool is_far_outside(const FigureEstimate& single, const FigureEstimate& several)
 }  // namespace
 
 bool may_hide_rare_fault(std::span<const RunFacts> runs) {
-  std::uint64_t unobserved_in_all_runs = ~std::uint64_t{0};  // a bit for each fault
+  // Intersect the sets of faults that have not struck each run. Each fault has one bit.
+  std::uint64_t unobserved_in_all_runs = ~std::uint64_t{0};
   for (const RunFacts& run : runs) unobserved_in_all_runs &= run.unobserved_faults.value_or(0);
   return unobserved_in_all_runs != 0 && runs.size() < kSeedsWithoutLoss;
 }
@@ -200,8 +208,7 @@ FigureEstimate estimate_figure(const Estimator& estimator, std::span<const Obser
 
 bool is_clearly_more(const FigureEstimate& more, const FigureEstimate& less) {
   if (more.by_seed.empty() || less.by_seed.empty()) return false;
-  // Demand a minimum difference. Without it, runs that depend little on their seed would prove differences of a single
-  // test row.
+  // Demand a minimum difference. Without it, runs that depend little on their seed would prove even a trivial one.
   const double min_difference = kLeastDifference * std::abs(more.value);
   if (more.value - less.value <= min_difference) return false;
   if (is_above_in_all_runs(more, less)) return true;
@@ -218,12 +225,13 @@ bool is_clearly_more(const FigureEstimate& more, const FigureEstimate& less) {
   }
   if (differences.empty() || statistics::mean(differences) <= min_difference) return false;
 
+  // A single pair has no interval. It decides only without random draws, or if one run lies far from the other sample.
   if (differences.size() == 1) {
     const bool is_deterministic = !more.has_random_draws && !less.has_random_draws;
     return is_deterministic || is_far_outside(more, less) || is_far_outside(less, more);
   }
   if (is_clearly_positive(differences)) return true;
-  // Test the ratios of positive values too. A few huge values make the interval of the differences useless.
+  // Test the ratios too, because a few huge values can make the interval of the differences too wide.
   const bool are_all_positive = log_ratios.size() == differences.size();
   return are_all_positive && is_clearly_positive(log_ratios);
 }

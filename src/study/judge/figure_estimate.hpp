@@ -57,9 +57,9 @@ struct FigureEstimate {
   double value = 0;
   std::optional<statistics::Interval> interval{};  ///< 95 %; absent for one seed
   std::map<std::uint64_t, double> by_seed{};       ///< linearised, and averaged over the settings
-  bool has_random_draws = false;
-  bool has_chance_faults = false;
-  bool may_hide_rare_fault = false;  ///< no comparison with such an estimate is confirmed
+  bool has_random_draws = false;                   ///< its runs depend on their seeds
+  bool has_chance_faults = false;                  ///< faults may strike its runs by chance
+  bool may_hide_rare_fault = false;                ///< no comparison with such an estimate is confirmed
 
   [[nodiscard]] bool rests_on_one_seed() const { return has_random_draws && by_seed.size() == 1; }
 };

@@ -16,7 +16,7 @@ namespace {
 using FaultEvents = std::vector<FaultEvent>;
 
 void add_fault_window(const std::string& pointer, double from_s, std::optional<double> until_s, FaultEvents& events) {
-  events.push_back({pointer, from_s});
+  events.push_back({.pointer = pointer, .time_s = from_s});
   if (until_s) events.push_back({.pointer = pointer, .time_s = *until_s, .is_end = true});
 }
 
@@ -37,7 +37,7 @@ void add_fixed_outages(const char* key, const std::vector<Fault>& faults, FaultE
       add_fault_window(pointer, window->from_s, window->until_s, events);
     } else if (const auto* const file = process.options_as<network::TraceOutages::Options>()) {
       const network::TraceOutages trace{*file};
-      if (!trace.outages().empty()) events.push_back({pointer, seconds(trace.first_begin())});
+      if (!trace.outages().empty()) events.push_back({.pointer = pointer, .time_s = seconds(trace.first_begin())});
     }
   }
 }

@@ -59,33 +59,39 @@ std::vector<JudgedFigure> judged_figures_of_goal(const Goal& goal) {
 // Decides whether the designs differ in the size of their job. \param figures the objective first, if there is one.
 ProblemSize problem_size_of_designs(const Goal& goal, std::span<const JudgedFigure> figures,
                                     const Variation& variation) {
+  // If the quorum is a count, further miners are only spares and do not enlarge the job.
   const bool adds_only_spares = variation.has_counted_quorum && adds_only_miners(variation.paths);
   if (adds_only_spares) return ProblemSize::fixed;
-  // Assume that a single number may size the job. Unless doing less improves the objective, the question is about that
-  // number itself.
+  // Let the size vary if the designs differ in a single number, because the question is then about that number. The
+  // exception is an objective that a design could improve by doing less.
   const bool gains_from_doing_less = !goal.objective.path.empty() && figures.front().traits.is_flattered();
   if (variation.is_one_number && !gains_from_doing_less) return ProblemSize::varies;
-  return problem_size_of(variation.paths);
+  return problem_size_of(variation.paths);  // Otherwise the varied fields decide.
 }
 
 // Returns the implied requirement that all runs reach their "stop_when".
 Requirement implied_stop_requirement(const RecordLayout& layout) {
-  return {.figure = {kStopFigure, kStopFigure, layout.index_of(kStopFigure)},
+  // The figure is 1 for a run that has reached it, so its mean is 1 only if all have.
+  return {.figure = {.name = kStopFigure, .path = kStopFigure, .metric = layout.index_of(kStopFigure)},
           .text = std::string{kStopFigure} + " >= 1",
           .condition = {kStopFigure, config::Condition::Comparison::at_least, 1},
           .is_implied = true};
 }
 
-// Returns the implied requirement that a design does nearly as much of this work as the others. The missing work is
-// written like a lost share.
+// Returns the implied requirement that a design does nearly as much of this work as the others.
 Requirement implied_work_requirement(const RecordLayout& layout, const WorkMeasure& measure) {
   const std::string name = name_of_shortfall(measure);
-  return {.figure = {name, "lost_share", layout.index_of("lost_share")},
+  // Borrow the path of "lost_share", so that the shortfall is written like it. figure_in() computes the value itself.
+  return {.figure = {.name = name, .path = "lost_share", .metric = layout.index_of("lost_share")},
           .text = fmt::format("{} <= {:g} %", name, 100 * kToleratedShortfall),
           .condition = {"lost_share", config::Condition::Comparison::at_most, kToleratedShortfall},
           .is_implied = true,
           .work = measure,
           .most_work = std::make_shared<double>(0)};
+}
+
+double figure_of_requirement(const Criteria& criteria, std::size_t requirement) {
+  return criteria[requirement + 1];  // The objective comes first.
 }
 
 // Rounds a limit to twelve significant digits. It leaves a limit as it is that is too large or too small for that.
@@ -115,8 +121,8 @@ double Requirement::distance(double value) const {
   if (gap == 0) return 0;
   const bool has_same_sign = (value > 0 && limit > 0) || (value < 0 && limit < 0);
   if (has_same_sign) return gap / std::max(std::abs(value), std::abs(limit));
-  // Map the gap itself to a distance between 1 and 2. All values differ from a limit of 0 by 100 %, so their size must
-  // tell which is closer.
+  // The signs differ or one number is 0, so the share above would be no use in ranking. Map the gap from (0, ∞) to
+  // (1, 2) instead.
   return 2 - 1 / (1 + gap);
 }
 
@@ -139,12 +145,12 @@ Goal Goal::loosened(std::size_t requirement, double share) const {
 double Goal::gain(double value, double other) const {
   if (value == other) return 0;
   const double improvement = direction == PlanGoal::least ? other - value : value - other;
-  const double reference = other == 0 ? value : other;
+  const double reference = other == 0 ? value : other;  // This avoids a division by 0.
   return improvement / std::abs(reference);
 }
 
 void add_implied_requirements(Goal& goal, const Variation& variation) {
-  // Examine the goal as the user has written it.
+  // Examine the goal first, while it has only the requirements that the user has written.
   std::vector<JudgedFigure> figures = judged_figures_of_goal(goal);
   const ProblemSize size = problem_size_of_designs(goal, figures, variation);
   const bool compares_ratings =
@@ -154,7 +160,7 @@ void add_implied_requirements(Goal& goal, const Variation& variation) {
   const bool mentions_stop = std::ranges::count(figures, kStopFigure, &JudgedFigure::path) > 0;
   if (variation.has_stop && !mentions_stop) {
     goal.requirements.push_back(implied_stop_requirement(goal.layout));
-    figures.push_back({kStopFigure});
+    figures.push_back({.path = kStopFigure});  // The measures below depend on this figure too.
   }
 
   // Require enough useful work, by each measure that applies.
@@ -272,7 +278,7 @@ Sample sample_of(const Goal& goal, const Design& design) {
     const Requirement& requirement = goal.requirements[i];
     if (requirement.is_implied) {
       // Judge an implied requirement only by its mean.
-      const double mean = (*criteria)[i + 1];
+      const double mean = figure_of_requirement(*criteria, i);
       const double slack = requirement.is_upper_limit() ? -mean : mean;
       sample.constraints[i] = Constraint{.holds = requirement.holds(mean), .slack = slack};
     } else {
@@ -293,19 +299,19 @@ std::vector<WatchedFigure> watched_figures(const Goal& goal) {
 std::vector<std::size_t> missed_requirements(const Goal& goal, const Criteria& criteria) {
   std::vector<std::size_t> missed;
   for (std::size_t i = 0; i < goal.requirements.size(); ++i) {
-    const double figure = criteria[i + 1];
+    const double figure = figure_of_requirement(criteria, i);
     if (!goal.requirements[i].holds(figure)) missed.push_back(i);
   }
   return missed;
 }
 
 Standing standing_of(const Goal& goal, const std::optional<Criteria>& criteria) {
-  if (!criteria) return {};
+  if (!criteria) return {.tier = Standing::Tier::has_no_result};
   const double objective = criteria->front();
   Standing standing{.tier = Standing::Tier::meets,
                     .objective = goal.direction == PlanGoal::least ? objective : -objective};
   for (const std::size_t missed : missed_requirements(goal, *criteria)) {
-    const double figure = (*criteria)[missed + 1];
+    const double figure = figure_of_requirement(*criteria, missed);
     standing.tier = Standing::Tier::misses;
     standing.distance += goal.requirements[missed].distance(figure);
   }
@@ -318,7 +324,7 @@ Standing standing_of(const Goal& goal, const Design& design) {
 
 std::optional<std::size_t> best_design(const Goal& goal, std::span<const Design> designs) {
   std::optional<std::size_t> best;
-  Standing best_standing;
+  Standing best_standing;  // It begins as `has_no_result`, so only a design with a result can beat it.
   for (std::size_t i = 0; i < designs.size(); ++i) {
     if (!designs[i].has_all_seeds) continue;
     const Standing standing = standing_of(goal, designs[i]);

@@ -45,7 +45,7 @@ struct Requirement {
 
 struct Goal {
   PlanGoal direction = PlanGoal::least;
-  RecordLayout layout{};
+  RecordLayout layout{};   ///< lists the metrics that each run records
   GoalFigure objective{};  ///< has no path in a plan of one field, which seeks an end of that field
   std::vector<Requirement> requirements{};
   bool ignores_outcomes = false;  ///< as the plans of one field did before 0.12.0
@@ -84,7 +84,7 @@ struct Design {
   std::vector<config::Override> changes{};  ///< those of the axes
   std::string refusal{};                    ///< why the config does not accept it; empty if it does
   std::vector<RunView> runs{};
-  bool has_all_seeds = false;
+  bool has_all_seeds = false;  ///< it has run under every seed of the study
 
   /// The estimate of a metric (figure_estimate.hpp). Absent without runs, or if one of them has no finite value.
   [[nodiscard]] std::optional<double> mean(std::size_t metric) const;
@@ -129,7 +129,7 @@ struct Standing {
 /// Tells a search in which ways a design misses the goal, even if it has no result.
 struct Misses {
   bool has_failed = false;  ///< a run has not worked
-  std::uint64_t bits = 0;   ///< the lowest for that and for the implied conditions, and then one for each written one
+  std::uint64_t bits = 0;   ///< bit 0 for that or a missed implied condition; bit i + 1 for the written condition i
   double distance = 0;      ///< the sum over the written conditions
 };
 [[nodiscard]] Misses misses_of(const Goal& goal, const Design& design);

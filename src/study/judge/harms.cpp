@@ -50,7 +50,7 @@ bool are_apart_in_pairs(std::span<const double> high, std::span<const double> lo
 bool is_clear_harm(std::string_view path, std::span<const double> design, std::span<const double> rival,
                    RivalKind kind) {
   if (design.empty() || rival.empty()) return false;
-  // Name the two sides as they would lie if there is a harm.
+  // `high` is the side whose values are higher if there is a harm.
   const experiment::FigureTraits figure = experiment::traits_of(path);
   const bool is_higher_better = figure.better == experiment::Better::higher;
   const std::span<const double> high = is_higher_better ? rival : design;
@@ -70,7 +70,7 @@ std::vector<Harm> harms_of(const FiguresOfRuns& design, const FiguresOfRuns& riv
     const std::vector<double> after = values_in_runs(design, path);
     const std::vector<double> before = values_in_runs(rival, path);
     if (is_clear_harm(path, after, before, kind))
-      harms.push_back({path, {statistics::mean(before), statistics::mean(after)}});
+      harms.push_back({.figure = path, .mean = {.before = statistics::mean(before), .after = statistics::mean(after)}});
   }
   return harms;
 }
@@ -81,15 +81,15 @@ std::vector<HarmAgainstRival> largest_harms(const FiguresOfRuns& design, std::sp
     for (Harm& harm : harms_of(design, rivals[rival], RivalKind::other)) all.push_back({std::move(harm), rival});
   }
 
-  // Sort the harms by their columns, with the largest of each figure first, and keep only that one.
+  // Sort the harms in the order of the key figures, with the largest of each figure first, and keep only that one.
   const auto column_of = [](const HarmAgainstRival& found) {
     return std::ranges::find(experiment::kKeyPaths, found.harm.figure);
   };
-  const auto rank_of = [&](const HarmAgainstRival& found) {
+  const auto sort_key = [&](const HarmAgainstRival& found) {
     const double difference = std::abs(found.harm.mean.after - found.harm.mean.before);
     return std::pair{column_of(found), -difference};
   };
-  std::ranges::stable_sort(all, {}, rank_of);
+  std::ranges::stable_sort(all, {}, sort_key);
   const auto smaller = std::ranges::unique(all, {}, column_of);
   all.erase(smaller.begin(), smaller.end());
   return all;

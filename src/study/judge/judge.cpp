@@ -12,12 +12,13 @@
 namespace stakemine::study {
 namespace {
 
-// Replaces each doubtful constraint of `slower` by that on the config's hardware, if much longer time limits do not
-// improve it. Slower hardware then misses the condition whatever the limits are, which says nothing about their margin.
+// Excuses the doubts on slower hardware that the time limits have not caused. The three samples are of one candidate:
+// on slower hardware, on that with much longer time limits, and on the hardware of the config.
 void excuse_slower_hardware(Sample& slower, const Sample& with_long_limits, const Sample& described) {
   for (std::size_t i = 0; i < with_long_limits.constraints.size(); ++i) {
     Constraint& constraint = slower.constraints[i];
     if (constraint.ruling() == Ruling::confirmed) continue;
+    // If longer limits give no more slack, the hardware itself is the cause. Use the result on the config's hardware.
     const double long_limits_slack = with_long_limits.constraints[i].slack;
     const bool is_no_better = std::isfinite(long_limits_slack) && long_limits_slack <= constraint.slack;
     if (is_no_better) constraint = described.constraints[i];
@@ -61,12 +62,14 @@ Constraint Constraint::of(const config::Condition& condition, std::span<const Ob
   const double mean = pooled_value(kind, runs);
   Constraint constraint{.holds = condition.holds(mean), .slack = margin_of_value(mean)};
   if (!std::isfinite(mean)) return constraint;
+  // Give each run a margin. The linearised values have the pooled mean, even if the runs of a rate differ in weight.
   for (const double value : linearised(kind, runs)) constraint.margins.push_back(margin_of_value(value));
   return constraint;
 }
 
 Ruling Constraint::ruling() const {
   if (!holds) return Ruling::refuted;
+  // The mean holds, so the margins can only add doubt. Without margins, the constraint is confirmed.
   return ruling_on(margins) == Ruling::by_chance ? Ruling::by_chance : Ruling::confirmed;
 }
 
@@ -105,6 +108,7 @@ std::uint64_t fewest_new_seeds(const JudgeRules& rules, SeedEvidence evidence) {
   constexpr std::uint64_t kSeedsWithVariation = 10;
   constexpr std::uint64_t kSeedsAtBoundary = 3;
   const auto capped = [&](std::uint64_t seeds) { return std::min(seeds, rules.max_seeds); };
+  // The first case that applies decides. Only an unobserved fault may exceed `max_seeds`.
   if (evidence.has_unobserved_fault) return std::max(kSeedsWithoutLoss, rules.max_seeds);
   if (rules.is_at_boundary && rules.has_rare_faults) return capped(kSeedsWithRareFaults);
   if (rules.tests_margin) return capped(kSeedsWithTimeLimit);
@@ -130,12 +134,12 @@ void Judge::learn_misses(const Sample& sample) {
     if (do_all_runs_hold || do_all_runs_fail) continue;
     spreads_[i].worst_miss = std::min(*worst, spreads_[i].worst_miss.value_or(0));
 
-    // Attribute the miss to a fault if every random fault of the config has struck its run.
+    // For a candidate at a boundary, attribute the miss to a fault if every random fault has struck its run.
     const RunFacts& worst_run = sample.runs[static_cast<std::size_t>(worst - margins.begin())];
-    const bool is_struck_by_all_faults = worst_run.unobserved_faults == 0U;
+    const bool is_struck_by_all_faults = worst_run.unobserved_faults == 0U;  // false if the config has none
     if (!rules_.is_at_boundary || !is_struck_by_all_faults) continue;
     has_miss_by_fault_ = true;
-    // Forget the misses under other time limits, because a time limit sets the cost of a fault.
+    // Replace even a worse miss of an earlier candidate, because the cost of a fault depends on the time limit.
     if (rules_.tests_margin) spreads_[i].worst_miss = *worst;
   }
 }
@@ -162,7 +166,7 @@ bool Judge::decide(CandidateSource& source, SeedRange seeds) {
       seeds.count = std::min(2 * seeds.count, rules_.max_seeds);
       continue;
     }
-    // Keep a candidate with the ruling `rare_fault` too, because the fault would be just as rare with a safer one.
+    // Accept the candidate from the ruling `rare_fault` upwards. A safer one would not remove the doubts that are left.
     if (ruling >= Ruling::rare_fault) return true;
 
     const bool has_safer_candidate = source.fall_back();
@@ -180,7 +184,8 @@ bool Judge::decide(CandidateSource& source, SeedRange seeds) {
 }
 
 Ruling Judge::test(CandidateSource& source, SeedRange seeds) {
-  // Run the candidate on the config's hardware. A time limit is judged by its runs on slower hardware.
+  // Run the candidate on the config's hardware. If it sets a time limit, run it on slower hardware too, and keep that
+  // sample instead.
   const std::optional<Sample> described = source.measure(seeds, Hardware::as_described);
   const std::optional<Sample> tested = rules_.tests_margin ? source.measure(seeds, Hardware::slower) : described;
   if (!tested || !described) return Ruling::untested;
@@ -197,7 +202,7 @@ Ruling Judge::test(CandidateSource& source, SeedRange seeds) {
 
   learn_misses(sample_);
   if (is_refuted) return Ruling::refuted;
-  if (ruling_on(sample_) == Ruling::refuted) return Ruling::no_margin;
+  if (ruling_on(sample_) == Ruling::refuted) return Ruling::no_margin;  // It fails only on slower hardware.
   if (!rules_.is_stochastic) return Ruling::confirmed;
   return ruling_on_evidence();
 }
@@ -219,7 +224,8 @@ Ruling Judge::ruling_on_evidence() const {
       ruling = std::min(ruling, ruling_with_bad_run(sample_.constraints[i], spreads_[i]));
   }
 
-  // Demand the whole budget if a fault has not struck the first seeds, because the cost of that fault is unknown.
+  // Demand more seeds if a fault has not struck the first ones, and no known miss shows its cost. Pass fewer than
+  // kSeedsWithoutLoss runs, because may_hide_rare_fault() would call the fault negligible from that number on.
   const std::size_t first_seeds = std::min<std::size_t>(seeds, kSeedsWithoutLoss - 1);
   const std::span<const RunFacts> first_runs = std::span{sample_.runs}.first(first_seeds);
   evidence.has_unobserved_fault = !has_miss_by_fault_ && may_hide_rare_fault(first_runs);
@@ -228,8 +234,8 @@ Ruling Judge::ruling_on_evidence() const {
 }
 
 Ruling Judge::ruling_with_bad_run(const Constraint& constraint, const Spread& spread) const {
-  // Expect a bad run under random faults, or if the figure varies by seed. Variation does not count for a time limit:
-  // its rare losses are late updates, and the slower hardware has made them more frequent already.
+  // Expect a bad run under random faults, or if the figure varies by seed. Ignore the variation in the test of a time
+  // limit, because the slower hardware has already provoked the late updates that a bad run would have.
   const bool may_have_bad_run = rules_.has_rare_faults || (spread.varies && !rules_.tests_margin);
   if (!may_have_bad_run || constraint.margins.empty()) return Ruling::confirmed;
 
@@ -240,12 +246,14 @@ Ruling Judge::ruling_with_bad_run(const Constraint& constraint, const Spread& sp
     std::vector<double> margins = constraint.margins;
     margins.push_back(*spread.worst_miss);
     if (ruling_on(margins) == Ruling::confirmed) return Ruling::confirmed;
+    // The miss has raised a doubt. If all real runs agree, only a fault that none of them has seen can cause it.
     return constraint.varies() ? Ruling::by_chance : Ruling::rare_fault;
   }
 
-  // No miss is known, or no run has slack for one. Demand many seeds if all margins are equal, because such runs say
-  // nothing about rare losses.
+  // No miss is known, or no run has slack for one. Trust the interval if the margins vary.
   if (constraint.varies()) return Ruling::confirmed;
+  // Demand many seeds, because equal margins say nothing about rare losses. The budget caps their number only if every
+  // fault has been observed.
   std::uint64_t required_seeds = kSeedsWithoutLoss;
   if (has_observed_all_faults(sample_.runs)) required_seeds = std::min(kSeedsWithoutLoss, rules_.max_seeds);
   return constraint.margins.size() >= required_seeds ? Ruling::confirmed : Ruling::rare_fault;
@@ -257,13 +265,14 @@ bool Judge::may_gain_from_more_seeds(Ruling ruling) const {
   return is_inconclusive && std::ranges::none_of(sample_.constraints, wastes_seeds);
 }
 
-// Beyond kMaxNewSeeds, a safer candidate is cheaper to test, unless the doubt comes from a minority of bad runs and
-// the whole budget would remove it.
+// Beyond kMaxNewSeeds, it is usually cheaper to test a safer candidate. Further seeds pay only if most runs are good,
+// and the whole budget would remove the doubt.
 bool Judge::is_hopeless(const Constraint& constraint) const {
   const std::vector<double>& margins = constraint.margins;
   if (margins.size() < kMaxNewSeeds || constraint.ruling() != Ruling::by_chance) return false;
 
-  // Count the good runs: those with the best margin, or those that a fault has spared if they are more.
+  // Count the good runs in two ways, and take the larger count: those with the best margin, or those that some fault
+  // has not struck.
   const auto is_spared_by_fault = [](const RunFacts& run) { return run.unobserved_faults > 0U; };
   const auto runs_with_best_margin = std::ranges::count(margins, std::ranges::max(margins));
   const auto spared_runs = std::ranges::count_if(sample_.runs, is_spared_by_fault);
@@ -273,6 +282,7 @@ bool Judge::is_hopeless(const Constraint& constraint) const {
 
   // Predict the error of the mean with the whole budget. It shrinks with the square root of the number of seeds.
   const double share_of_budget = static_cast<double>(margins.size()) / static_cast<double>(rules_.max_seeds);
+  // `slack` is the mean margin, so the interval stays across the limit while the error is at least as large.
   const double error = constraint.slack - statistics::student_interval(margins)->low;
   const double error_with_whole_budget = error * std::sqrt(share_of_budget);
   return error_with_whole_budget >= constraint.slack;

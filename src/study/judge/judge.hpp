@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The best of many candidates looks better than it is, because the search has also selected its luck. The judge
 /// therefore tests the answers of `scale`, of plans and of a sweep's goal on seeds that the search has not used.
-/// docs/internals/searches.md explains its rules.
+/// docs/internals/searches.md explains its rules. Rulings are ordered from the worst to the best. `by_chance` means
+/// inconclusive: the means hold, but an interval crosses a limit, or the seeds are too few.
 #pragma once
 
 #include "stakemine/study/plan.hpp"
@@ -65,8 +66,8 @@ struct Sample {
 struct JudgeRules {
   bool is_stochastic = true;     ///< whether results depend on the seed; if not, no confidence interval is needed
   bool has_rare_faults = false;  ///< whether faults or stragglers strike by chance
-  bool has_own_rule = false;     ///< as study::has_own_rule()
-  bool tests_margin = false;     ///< whether the candidate sets a time limit, and its network can be slowed down
+  bool has_own_rule = false;     ///< whether it runs a rule of the user's, whose random draws may ignore the seed
+  bool tests_margin = false;     ///< whether it sets a time limit that is to be tested on slower hardware
   std::uint64_t max_seeds = kMaxNewSeeds;
   bool is_at_boundary = true;  ///< whether a search has pushed it to a limit, so that one more bad run may refute it
 
@@ -77,7 +78,7 @@ struct JudgeRules {
 
 /// Holds the evidence from the runs so far.
 struct SeedEvidence {
-  bool has_unobserved_fault = false;  ///< a fault has struck none of the new seeds, and has caused no miss nearby
+  bool has_unobserved_fault = false;  ///< a fault has struck none of the new seeds, and no known miss shows its cost
   bool has_varied = false;            ///< the figure of a condition has differed between seeds
 };
 
@@ -114,7 +115,7 @@ class Judge {
  public:
   /// Notes which figures vary by seed.
   void learn_spread(const Sample& sample);
-  /// Also notes the misses. The sample must be about as safe as the candidates.
+  /// Does the same, and notes the worst miss of each constraint. The sample must be about as safe as the candidates.
   void learn_misses(const Sample& sample);
   /// As learn_misses(), but the misses of this sample replace the known ones.
   void prefer_misses(const Sample& sample);
