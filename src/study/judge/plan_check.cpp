@@ -14,7 +14,7 @@ class ValueSource final : public CandidateSource {
   ValueSource(const StoredRules& rules, CheckTools tools, PlanResult& result)
       : rules_(rules), tools_(std::move(tools)), result_(&result) {}
 
-  // Does the work of check_answer().
+  // Tests the answer, and stores the ruling in the result. Returns false if a run is missing.
   bool run(const PlanConfig& plan) && {
     learn_from_search(plan.goal);
     const bool varies_by_seed = std::ranges::any_of(sample(answer()).constraints, &Constraint::varies);
@@ -37,6 +37,7 @@ class ValueSource final : public CandidateSource {
     Ruling ruling = Ruling::untested;
     SeedRange seeds{};
 
+    // The runs on slower hardware, if the value had any, and otherwise those on the described hardware.
     [[nodiscard]] const PlanAttempt& judged() const { return slower ? *slower : *described; }
   };
 
@@ -47,9 +48,11 @@ class ValueSource final : public CandidateSource {
   JudgeRules rules() override { return static_cast<const JudgeRules&>(rules_); }
   void record(Ruling ruling) override { tests_.back().ruling = ruling; }
 
-  // Shows the attempts of the search to the judge. It learns misses only from the answer's failing neighbour and from
-  // safer values, because a bad run shows the cost of a rare loss only if its value is about as safe as the answer.
+  // Shows the attempts of the search to the judge. It learns which figures vary by seed (the spread), and by how much
+  // an unlucky run can violate a condition (the misses).
   void learn_from_search(PlanGoal direction) {
+    // Take misses only from the answer's failing neighbour and from safer values. The misses of riskier values would
+    // overstate those of the answer.
     const double boundary = result_->fails.value_or(answer()).number;
     for (const PlanAttempt& attempt : result_->attempts) {
       const double value = attempt.number;
@@ -61,6 +64,7 @@ class ValueSource final : public CandidateSource {
 
   // Tests values until one holds, and repeats the best one for longer. Returns false if a run is missing.
   bool ask_judge(SeedRange seeds) {
+    // A journal from before 0.10.0 has only the runs that the judge of its release asked for.
     if (rules_.has_old_judge) return decide_as_old_judge(judge_, *this, seeds);
     const bool has_all_runs = judge_.decide(*this, seeds);
     if (!has_all_runs) return false;
@@ -78,9 +82,9 @@ class ValueSource final : public CandidateSource {
   // Stores the best value that was tested, for an answer that is not confirmed. It may be the answer itself.
   void store_advice() {
     const Test* const best = best_tested(tests_);
-    if (best == nullptr) return;
+    if (best == nullptr) return;  // Each value has failed its test, or lacks runs.
     const bool is_other_value = best != &tests_.front();
-    const bool has_passed = best->ruling >= Ruling::same_draws;
+    const bool has_passed = best->ruling >= Ruling::same_draws;  // The only better ruling is `confirmed`.
     if (is_other_value && has_passed) {
       result_->safer = best->judged();
     } else {
@@ -109,17 +113,18 @@ class ValueSource final : public CandidateSource {
     if (best == nullptr) return true;
     const SeedRange seeds = rules_.is_stochastic ? best->seeds : SeedRange{};
     result_->long_run = tools_.repeat(best->judged().value, seeds);
-    if (result_->long_run == nullptr) return true;
+    if (result_->long_run == nullptr) return true;  // The value needs or allows no longer run.
     const auto index_of_best = static_cast<std::size_t>(best - tests_.data());
     tests_[index_of_best].ruling = result_->long_run->revised(best->ruling);
     return !result_->long_run->lacks_runs;
   }
 
-  // Moves on to the next value. The present one is the last of `tools_.values`.
+  // Drops the present value, which is the last of `tools_.values`, and begins the test of the next one. Returns false
+  // if there is none.
   bool fall_back() override {
     const bool is_last_value = tools_.values.size() == 1;
     if (is_last_value) {
-      const bool has_new_value = step_back();
+      const bool has_new_value = add_value_between_rejected();
       if (!has_new_value) return false;
     }
     tools_.values.pop_back();
@@ -129,10 +134,10 @@ class ValueSource final : public CandidateSource {
 
   // Adds a value between two rejected ones, because a step may have jumped over all safe values. For example, one
   // deadline may wait too long, and the next one may lose the work. Returns whether it has added one.
-  bool step_back() {
-    constexpr int kMaxStepsBack = 3;
-    ++steps_back_;
-    if (steps_back_ > kMaxStepsBack) return false;
+  bool add_value_between_rejected() {
+    constexpr int kMaxAddedValues = 3;
+    ++added_values_;
+    if (added_values_ > kMaxAddedValues) return false;
 
     std::vector<PlanAttempt> rejected;
     for (const Test& test : tests_) rejected.push_back(test.judged());
@@ -148,8 +153,8 @@ class ValueSource final : public CandidateSource {
       const std::vector<config::Value> middle = tools_.between(nearer, further);
       if (middle.empty()) continue;
       tools_.values.insert(tools_.values.begin(), middle.front());
-      // Let the judge take its misses from the rejected neighbour of the new value. The cost of a miss depends on the
-      // value: a lost message delays a round by the whole deadline.
+      // Let the judge estimate the cost of an unlucky run (a miss) from the new value's neighbour. That cost depends on
+      // the value: a lost message delays a round by the whole deadline.
       judge_.prefer_misses(sample(nearer));
       return true;
     }
@@ -161,7 +166,7 @@ class ValueSource final : public CandidateSource {
   PlanResult* result_;
   Judge judge_;
   std::vector<Test> tests_{1};  // begins with the test of the answer, and ends with that of the present value
-  int steps_back_ = 0;
+  int added_values_ = 0;
 };
 
 }  // namespace

@@ -12,9 +12,10 @@ struct CheckTools {
   /// Runs a value. Returns nothing if a run is missing.
   std::function<std::optional<PlanAttempt>(const config::Value&, SeedRange, Hardware)> measure;
   const Goal* goal = nullptr;
-  /// The values to test, the answer last.
+  /// The values to test, as a stack: the answer is last, and the safest value is first.
   std::vector<config::Value> values;
-  /// A value between two that did not pass. Empty unless the further one misses a condition that the nearer one meets.
+  /// Returns one value between two that did not pass, of which `nearer` is nearer to the answer. It returns none unless
+  /// `further` misses a condition that `nearer` meets.
   std::function<std::vector<config::Value>(const PlanAttempt& nearer, const PlanAttempt& further)> between;
   /// Repeats a value for longer, beside its runs under these seeds. May return null.
   std::function<std::shared_ptr<const LongRun>(const config::Value&, SeedRange)> repeat;

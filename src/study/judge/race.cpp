@@ -21,10 +21,11 @@ double penalised_time_of(const Racer& racer, const Scorer& scorer) {
   return racer.entrant->required_gain * scorer.effective_time(racer.runs);
 }
 
-// A run without useful work gets a huge but finite time, so that differences remain numbers.
+// Returns the logarithm of the racer's penalised time under one seed.
 double logarithm_of_time(const Racer& racer, std::size_t seed, const Scorer& scorer) {
-  constexpr double kFailure = 1e99;
-  const double effective_time = std::min(kFailure, scorer.effective_time({&racer.runs[seed], 1}));
+  // Cap the infinite time of a run without useful work, so that differences remain numbers.
+  constexpr double kMaxTime = 1e99;
+  const double effective_time = std::min(kMaxTime, scorer.effective_time({&racer.runs[seed], 1}));
   return std::log(racer.entrant->required_gain * effective_time);
 }
 
@@ -38,13 +39,15 @@ std::vector<double> gaps_between(const Racer& rival, const Racer& leader, const 
   return gaps;
 }
 
-// A rival needs further seeds as long as it may beat the leader by the required gain of two changed settings. One seed
-// gives no interval, so it drops only a rival that is far behind.
+// Whether further seeds may show that the rival is faster than the leader. A positive gap means that it is slower.
 bool may_overtake(const Racer& rival, const Racer& leader, const Scorer& scorer) {
   const std::vector<double> gaps = gaps_between(rival, leader, scorer);
   const std::optional<statistics::Interval> gap = statistics::student_interval(gaps);
+  // One seed gives no interval. The rival then stays unless it is slower by the large factor kGainOfFurtherLine.
   if (!gap) return gaps.front() < std::log(kGainOfFurtherLine);
-  return gap->low < -2 * std::log(kGainPerChange);
+  // The rival stays if its interval allows a lead that is worth two changed settings.
+  const double required_lead = 2 * std::log(kGainPerChange);
+  return gap->low < -required_lead;
 }
 
 std::uint64_t seeds_of_next_lap(std::span<const Racer> racers) {
@@ -64,10 +67,12 @@ std::optional<std::size_t> race(std::span<const Entrant> field, const Scorer& sc
   std::uint64_t seeds = 0;
   for (std::uint64_t lap = 1;; ++lap) {
     seeds = std::min(kMaxSeeds, seeds + seeds_of_next_lap(racers));
+    // Run the lap for all racers, and drop those that have no result.
     for_each_together(racers, [&](Racer& racer) { racer.runs = racer.entrant->run(seeds); });
     std::erase_if(racers, [&](const Racer& racer) { return std::isinf(penalised_time(racer)); });
     if (racers.empty()) return std::nullopt;
 
+    // Drop those whom the leader has beaten. Wait with that while a random fault has struck none of its runs.
     const Racer leader = std::ranges::min(racers, {}, penalised_time);
     const bool has_met_faults = has_observed_faults(leader.runs);
     const auto is_beaten = [&](const Racer& racer) {

@@ -21,7 +21,7 @@ inline constexpr std::uint64_t kSeedsOfLap = 3;
 using SeedRuns = std::function<std::vector<Probe>(std::uint64_t seeds)>;
 
 struct Entrant {
-  double required_gain = 1;     ///< as in score.hpp
+  double required_gain = 1;     ///< multiplies its effective time, as a penalty for its changes and nodes
   std::vector<Probe> screened;  ///< under the seeds of the search
   SeedRuns run;
   /// The seeds of a lap that the budget allows it, at least 1. A lap has the fewest among those who are still racing.

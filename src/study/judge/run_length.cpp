@@ -51,12 +51,14 @@ struct OutageHorizon {
       for (const network::Outage& outage : trace.outages())
         trace_ends_s = std::max(trace_ends_s.value_or(0), seconds(outage.from));
     } else {
+      // Any other process counts as a single episode.
       happens_once = true;
     }
   }
 };
 
 OutageHorizon horizon_of(const network::FaultsConfig& faults) {
+  // A window limits a fault of messages to fixed times, so that fault happens only once.
   const bool has_message_windows =
       !faults.loss.windows.empty() || !faults.duplicates.windows.empty() || !faults.reordering.windows.empty();
   OutageHorizon horizon{.happens_once = has_message_windows};
@@ -75,14 +77,14 @@ double assignments_made(const experiment::ExperimentConfig& config, const experi
   return std::max(results, min_per_round * static_cast<double>(result.summary.rounds));
 }
 
-// Returns the rounds that an asynchronous run needs if its start has decided its time, and otherwise 0. Such a round
-// has only a few updates, so the warm-up is measured in the turns of a miner.
+// Returns the rounds that an asynchronous run needs to outlast its warm-up: as many as it takes to get
+// kTurnsOnSharedLink updates from each miner. Returns 0 if the run is synchronous, or has no notable warm-up.
 double rounds_for_asynchronous_warm_up(const experiment::ExperimentConfig& config, const experiment::RunResult& result,
                                        const RunLength& run) {
   const bool has_warm_up = config.protocol.is_asynchronous() && is_decided_by_start(result);
-  const double turns = has_warm_up ? kTurnsOnSharedLink : 0;
+  const double updates_per_miner = has_warm_up ? kTurnsOnSharedLink : 0;
   const double updates_per_round = std::max(1.0, result.totals["results"].sum.value() / run.rounds);
-  return turns * static_cast<double>(result.summary.miners) / updates_per_round;
+  return updates_per_miner * static_cast<double>(result.summary.miners) / updates_per_round;
 }
 
 }  // namespace
@@ -99,7 +101,7 @@ std::optional<LongerLength> longer_length(const experiment::ExperimentConfig& co
   const bool has_ended_early = run.rounds < static_cast<double>(config.rounds);
   if (uses_wall_clock || config.stop_when || has_ended_early || has_users_code(config)) return std::nullopt;
   const OutageHorizon outages = horizon_of(config.faults);
-  // Nothing fails after the end of a trace, so a run must not go beyond it.
+  // Give up if a trace of outages ends too soon for a longer run. Nothing would fail after its end.
   const bool is_trace_too_short = outages.trace_ends_s.value_or(INFINITY) < kMinTimesAsLong * run.time_s;
   if (outages.happens_once || is_trace_too_short) return std::nullopt;
 
@@ -132,8 +134,8 @@ LongerLength within_budget(LongerLength length, const RunLength& run, double max
 
   const bool is_too_short = allowed_rounds < kMinTimesAsLong * run.rounds;
   length.rounds = is_too_short ? 0 : allowed_rounds;
-  // The rounds of a run that stops at its horizon are only an upper limit. Such a run counts as capped only if it gets
-  // less than the usual multiple of the short run's rounds.
+  // Mark the run as capped. The exception is a run that stops at its horizon and still has the usual rounds, because
+  // its rounds were only an upper limit.
   const bool lacks_usual_rounds = allowed_rounds < kTimesAsLong * run.rounds;
   if (!length.stops_at_horizon || lacks_usual_rounds) length.is_capped = true;
   return length;
@@ -145,6 +147,7 @@ experiment::ExperimentConfig with_length(const experiment::ExperimentConfig& con
   if (length.stops_at_horizon)
     changes.push_back({{"stop_when"}, fmt::format("virtual_time_s >= {:.0f}", length.horizon_s)});
   experiment::ExperimentConfig longer = with_overrides(config, changes);
+  // Leave out the further runs that only a report needs.
   longer.report = {.attack_baselines = false, .fault_baselines = false, .split_pairs = 0};
   return longer;
 }
@@ -160,7 +163,7 @@ void store_lengths(const experiment::ExperimentConfig& config, const experiment:
   const double budget_of_seed = kMaxAssignments / kLongRunSeeds;
   const double fewest_rounds = rounds_for_asynchronous_warm_up(config, result, run);
   const std::optional<LongerLength> longer = longer_length(config, run, budget_of_seed, fewest_rounds);
-  if (!longer) return;
+  if (!longer) return;  // The config must not be repeated.
   facts.push_back({kLongerRoundsFact, longer->rounds});
   if (longer->horizon_s > 0) facts.push_back({kHorizonFact, longer->horizon_s});
   if (longer->stops_at_horizon) facts.push_back({kStopsFact, 1});

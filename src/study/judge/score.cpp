@@ -7,10 +7,12 @@
 namespace stakemine::study {
 namespace {
 
+// The power of the useful share by which the effective time is divided.
 constexpr double kLossWeight = 10;
 
 }  // namespace
 
+// An over-provisioning of x acts as a quorum of 1 / (1 + x).
 Scorer::Scorer(const ScaleStudy& study)
     : has_target_(target_of(study).has_value()),
       quorum_(study.base().protocol.quorum.value_or(1 / (1 + study.base().protocol.over_provisioning))),
@@ -18,30 +20,30 @@ Scorer::Scorer(const ScaleStudy& study)
 
 // Returns the share of the work that the user wants to arrive. It is below 1 only under a quorum.
 double Scorer::wanted_share(const Probe& run) const {
-  if (quorum_ == 1) return 1;
-  // A quorum counts miners or stake, so it may drop any share of the shards. If nothing else drops work, all that is
-  // missing was dropped on purpose.
+  if (!has_quorum()) return 1;
   const double arrived_share = 1 - run.missing_share();
+  // If only the quorum drops work, the user wants just the share that has arrived.
   if (!loses_otherwise_) return std::max(arrived_share, 0.0);
+  // Otherwise the user wants at least the quorum, as a share.
   const bool is_count = quorum_ > 1;
   if (!is_count) return std::max(arrived_share, quorum_);
   const double participants = std::max(quorum_, run.participants.value_or(0));
   return std::max(arrived_share, quorum_ / participants);
 }
 
-// Returns the factor by which unwanted losses lengthen the effective time. It has one power less than kLossWeight,
-// because the time per useful work already contains one.
+// Returns the factor by which unwanted losses lengthen the effective time.
 double Scorer::weight_of_loss(std::span<const Probe> runs) const {
   const double wanted = mean_of_runs(runs, [this](const Probe& run) { return wanted_share(run); });
   const double useful = mean_of_runs(runs, &Probe::useful_share);
+  // Take one power less than kLossWeight, because the time per useful work already contains one.
   return std::pow(std::max(1.0, wanted / useful), kLossWeight - 1);
 }
 
 double Scorer::time_s(std::span<const Probe> runs) const {
   if (!has_target_) return mean_of_runs(runs, &Probe::round_s);
-  const double successes = mean_of_runs(runs, [](const Probe& run) { return run.time_to_target_s ? 1.0 : 0.0; });
-  if (successes == 0) return INFINITY;
-  return mean_of_runs(runs, &Probe::time_s) / successes;
+  const double success_rate = mean_of_runs(runs, [](const Probe& run) { return run.time_to_target_s ? 1.0 : 0.0; });
+  if (success_rate == 0) return INFINITY;
+  return mean_of_runs(runs, &Probe::time_s) / success_rate;
 }
 
 double Scorer::effective_time(std::span<const Probe> runs) const {
@@ -54,18 +56,19 @@ double Scorer::effective_time(std::span<const Probe> runs) const {
   return time_s(runs) / work * weight_of_loss(runs);
 }
 
-// At best, the same machines lose nothing and have a parallel efficiency of 1.
 double Scorer::max_gain(std::span<const Probe> runs) const {
   if (std::isinf(effective_time(runs))) return INFINITY;
   // Lost updates may cost any number of further rounds to a target.
   if (has_target_ && mean_of_runs(runs, &Probe::loss) > 0) return INFINITY;
   const double efficiency = std::ranges::min(runs, {}, &Probe::parallel_efficiency).parallel_efficiency.value_or(0);
+  // At best, the same machines lose no work, miss no rating, and have a parallel efficiency of 1.
   if (efficiency > 0) return weight_of_loss(runs) / mean_of_runs(runs, &Probe::rated_share) / efficiency;
-  return INFINITY;
+  return INFINITY;  // The efficiency of some run is unknown.
 }
 
 double Scorer::time_without_loss(std::span<const Probe> runs) const {
   if (has_target_ || std::isinf(effective_time(runs))) return INFINITY;
+  // Multiply the effective time by the work of a round without loss, which is the rated work over the useful share.
   return effective_time(runs) * mean_of_runs(runs, &Probe::rated_work) / mean_of_runs(runs, &Probe::useful_share);
 }
 
@@ -90,13 +93,13 @@ std::vector<double> added_wrong_shares(std::span<const ProbePair> pairs) {
   return added;
 }
 
-// Narrow the two-sided interval to a one-sided one.
-// The one-sided quantile of Student's t for 23 degrees of freedom is 1.714, and the two-sided one is 2.069.
 bool has_more_wrong_work(std::span<const ProbePair> pairs) {
-  constexpr double kOneSided = 1.714 / 2.069;
   const std::vector<double> added = added_wrong_shares(pairs);
   const std::optional<statistics::Interval> interval = statistics::student_interval(added);
-  if (!interval) return false;
+  if (!interval) return false;  // There are fewer than two pairs.
+  // Narrow the two-sided interval to a one-sided one, by the ratio of their quantiles of Student's t for the 23 degrees
+  // of freedom that kSeedsOfVeto seeds have.
+  constexpr double kOneSided = 1.714 / 2.069;
   const double mean = statistics::mean(added);
   const double lower_bound = mean - kOneSided * (mean - interval->low);
   return lower_bound > kToleratedWrongShare;

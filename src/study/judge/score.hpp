@@ -4,6 +4,9 @@
 /// - The *effective time* of a design is its time for a unit of useful work, made longer for the work that it loses.
 /// - Its *required gain* is the factor that it must gain to be worth its changes and its nodes.
 /// - Its *penalised time* is the product of the two. The design with the shortest penalised time wins.
+///
+/// A Probe holds the figures of one run. Its `rated_share` is the share of the work that validators rated in time, and
+/// its `rated_work` is that share of a round's useful work. A *target* is a quality that the model must reach.
 #pragma once
 
 #include "study/judge/advice_check.hpp"
@@ -44,7 +47,7 @@ class Scorer {
   [[nodiscard]] double weight_of_loss(std::span<const Probe> runs) const;
 
   bool has_target_;
-  double quorum_;         // a share, or a count if it is above 1
+  double quorum_;         // a share, or a count if it is above 1; exactly 1 without a quorum
   bool loses_otherwise_;  // whether anything but the quorum can drop work
 };
 
@@ -53,6 +56,7 @@ class Scorer {
 
 /// A change may add this much to that share.
 inline constexpr double kToleratedWrongShare = 0.002;
+/// The seeds under which has_more_wrong_work() tests a change.
 inline constexpr std::uint64_t kSeedsOfVeto = 24;
 /// Returns for each seed how much the change adds to the wrong share.
 [[nodiscard]] std::vector<double> added_wrong_shares(std::span<const ProbePair> pairs);

@@ -43,7 +43,7 @@ RunRequest check_request(const Sweep& sweep, std::uint64_t cell, SeedRange seeds
     const std::uint64_t index = cell * repetitions + repetition % repetitions;
     Trial trial = sweep.trial(index);
     trial.seed += pass * shift;
-    // Number the run in the block of its pass and its hardware.
+    // Number the run in the block of its pass and its hardware. The blocks begin with pass 1.
     const std::uint64_t block = (pass - 1) * kKindsOfHardware + static_cast<std::uint64_t>(hardware);
     const std::uint64_t number = kFirstCheckTrial + block * sweep.trial_count() + index;
     request.runs.push_back({number, trial});
@@ -60,7 +60,8 @@ std::vector<TrialRecord> repeated_trials(const Sweep& sweep, std::span<const Tri
   for (const TrialRecord& record : records) {
     const bool is_long_run = (record.trial & kLongRunBit) != 0;
     if (is_long_run) continue;
-    // Decode the number that check_request() has given the run.
+    // Decode the number that check_request() has given the run. Each pass has one block of numbers for each kind of
+    // hardware, the described one first, and a block has one number for each trial.
     const std::uint64_t number = record.trial - kFirstCheckTrial;
     const std::uint64_t index = number % sweep.trial_count();
     const std::uint64_t block = number / sweep.trial_count();

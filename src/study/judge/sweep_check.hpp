@@ -14,8 +14,10 @@ namespace stakemine::study {
 [[nodiscard]] RunRequest check_request(const Sweep& sweep, std::uint64_t cell, SeedRange seeds,
                                        Hardware hardware = Hardware::as_described);
 
-/// Returns the records of a check on the hardware of the config, numbered by their indices in `trials`.
-/// \param trials those of the sweep. Each gets its first new seed, and a goal's further ones are appended.
+/// Picks the runs of check_request() on Hardware::as_described from the records, and numbers them by their indices in
+/// `trials`. A *pass* repeats the trials of the sweep once, with shifted seeds.
+/// \param trials those of the sweep. They get the seeds of the first pass. If the sweep has a goal, the trials of later
+/// passes are appended.
 [[nodiscard]] std::vector<TrialRecord> repeated_trials(const Sweep& sweep, std::span<const TrialRecord> records,
                                                        std::vector<Trial>& trials);
 

@@ -32,7 +32,8 @@ class CellRepeater {
   SweepLongRuns repeat_best_options(const SweepRanking& ranking) && {
     const double best_value = long_value_of(ranking.best(), ranking.settings);
     const SweepOption& rival = ranking.ranked[1];
-    if (rival.place == RankPlace::set_aside) return std::move(result_);
+    const bool rival_fails_more_often = rival.place == RankPlace::set_aside;
+    if (rival_fails_more_often) return std::move(result_);
     const double rival_value = long_value_of(rival, ranking.settings);
     const bool is_higher_better = judged_.traits().better == experiment::Better::higher;
     const double lead_of_rival = is_higher_better ? rival_value - best_value : best_value - rival_value;
@@ -54,6 +55,7 @@ class CellRepeater {
       const double value = cell_candidate(judged_, cell).estimate.value;
       const FigureDrift drift = repeat(cell);
       short_sum += value;
+      // Scale a positive value by its drift. Any other value cannot be scaled, so take that of the longer runs.
       long_sum += value > 0 ? value * drift.factor() : drift.long_value;
     }
     // Scale the option's estimate by the drift. Without a positive figure to scale, add the mean of the longer runs.
@@ -98,6 +100,7 @@ Ruling SweepLongRuns::revised(Ruling ruling) const {
 }
 
 SweepLongRuns repeat_cells(const SweepTrials& judged, const SweepRanking* ranking, SearchRuns& runs) {
+  // Repeat nothing if the figure has no steady state, or if the sweep itself studies the length of a run.
   if (!judged.traits().has_steady_state() || varies_rounds(judged.sweep().axes())) return {};
   if (ranking == nullptr) return CellRepeater{judged, runs}.repeat_extremes();
   return CellRepeater{judged, runs}.repeat_best_options(*ranking);

@@ -18,6 +18,9 @@ struct SweepLongRuns {
 
 /// Repeats the two best options in their first, middle and last setting. Without a ranking, it repeats the cells with
 /// the lowest and the highest figure. Requires all trials.
+///
+/// An *option* gives values to the axes that a designer chooses, and a *setting* to the other axes. The sum of their
+/// cell numbers is the cell that combines them.
 [[nodiscard]] SweepLongRuns repeat_cells(const SweepTrials& judged, const SweepRanking* ranking, SearchRuns& runs);
 
 }  // namespace stakemine::study

@@ -33,7 +33,7 @@ SweepOption candidate_in(const SweepTrials& judged, std::uint64_t option, std::s
       const SweepTrials::Trial& trial = judged.trial(cell, repetition);
       const std::uint64_t seed = sweep.trial(cell * judged.repetitions() + repetition).seed;
       if (!trial.has_record) continue;
-      // Count each run once, because the repetitions of an axis of seeds overlap.
+      // Skip a run that is counted already. With an axis of seeds, two cells can have the same network and seed.
       const bool is_new_run = counted.emplace(network, seed).second;
       if (!is_new_run) continue;
 
@@ -63,8 +63,8 @@ std::pair<double, double> defect_shares_of(const SweepOption& option) {
   return {failed_share, missing_share};
 }
 
-// Orders the options in these settings, first by their defects and then by their figure, and compares each with the
-// best one. Leaves out those that have neither a value nor a failure.
+// Orders the options in these settings, first by their defects (failed or missing runs) and then by their figure, and
+// compares each with the best one. Leaves out those that have neither a value nor a failure.
 std::vector<SweepOption> ranked_options(const SweepTrials& judged, std::span<const std::uint64_t> options,
                                         std::span<const std::uint64_t> settings) {
   std::vector<SweepOption> ranked;
@@ -164,15 +164,15 @@ std::optional<SweepRanking> rank_options(const SweepTrials& judged) {
   SweepRanking ranking{.axes = choice_axes(sweep)};
   if (judged.traits().better == experiment::Better::neither || ranking.axes.empty()) return std::nullopt;
 
-  // Split the number of each cell into its option and its setting. Keep a setting only if one of its runs has not
-  // failed. With an axis of seeds, keep all, because a single cell then fails or wins by chance.
+  // Split the number of each cell into its option and its setting.
   const bool varies_seed = !seed_axes(sweep).empty();
   std::vector<std::uint64_t> options;
   std::set<std::uint64_t> settings;
   for (std::uint64_t cell = 0; cell < sweep.cell_count(); ++cell) {
     const std::uint64_t option = cell_on_axes(sweep, cell, ranking.axes);
     const std::uint64_t setting = cell - option;
-    if (setting == 0) options.push_back(option);
+    if (setting == 0) options.push_back(option);  // The first setting lists each option once.
+    // Keep the setting if some run has not failed. With an axis of seeds, keep all, since a cell may fail by chance.
     const bool keeps_setting = varies_seed || failed_runs_of(judged, cell).failed < judged.repetitions();
     if (keeps_setting) settings.insert(setting);
   }
@@ -183,7 +183,8 @@ std::optional<SweepRanking> rank_options(const SweepTrials& judged) {
   ranking.ranked = ranked_options(judged, options, ranking.settings);
   if (ranking.ranked.size() < 2) return std::nullopt;
   const FailedRuns& failures_of_best = ranking.best().failures;
-  if (failures_of_best.failed == failures_of_best.runs) return std::nullopt;
+  const bool best_always_fails = failures_of_best.failed == failures_of_best.runs;
+  if (best_always_fails) return std::nullopt;
   if (!varies_seed) ranking.exceptions = exceptions_of(judged, ranking, options);
   return ranking;
 }
@@ -191,7 +192,8 @@ std::optional<SweepRanking> rank_options(const SweepTrials& judged) {
 RankingCheck check_ranking(const SweepTrials& judged, const SweepRanking& ranking, const SweepTrials& fresh) {
   using Reason = RankingCheck::Reason;
   const std::vector<const SweepOption*> tested = ranking.to_confirm();
-  if (tested.empty() || fresh.path() != judged.path()) return {};
+  const bool has_other_figure = fresh.path() != judged.path();
+  if (tested.empty() || has_other_figure) return {};
 
   // Collect the runs under the new seeds. If only the best option is tested, `rival` is that option too.
   const SweepOption best = candidate_in(fresh, tested.front()->cell, ranking.settings);

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Ranks the values of a sweep's axes, and tests the best one on new seeds.
+///
+/// An *option* gives values to the axes that the designer of a network chooses, and a *setting* to the other axes. Each
+/// is identified by the first cell with its values. The sum of these two numbers is the cell that combines them.
 #pragma once
 
 #include "study/judge/judge.hpp"
@@ -36,10 +39,10 @@ struct SweepOption {
 /// Compares the figure of an option with that of the best one. It never returns `set_aside`.
 [[nodiscard]] RankPlace rank_beside(const SweepOption& best, const SweepOption& other);
 
-/// Orders the combinations of the axes that the designer of a network chooses. The other axes are the *setting*.
+/// Orders the options of a sweep.
 struct SweepRanking {
-  std::vector<std::size_t> axes;
-  /// The first cell of each setting. Adding the `cell` of a candidate gives the candidate's cells.
+  std::vector<std::size_t> axes;  ///< those of the options
+  /// The first cell of each setting.
   std::vector<std::uint64_t> settings{};
   bool is_averaged = false;               ///< whether the grid has several settings
   bool skips_failed_cells = false;        ///< whether those are left out in which every run fails
@@ -63,7 +66,8 @@ struct RankingCheck {
   FailedRuns failures{};  ///< those that the reason names
 };
 
-/// Judges the runs of SweepRanking::to_confirm(). \param fresh the trials under new seeds.
+/// Rules whether the best option is still the best under new seeds. The ruling is `untested` if runs are missing, and
+/// `by_chance` if they are inconclusive. \param fresh the trials of SweepRanking::to_confirm() under these seeds.
 [[nodiscard]] RankingCheck check_ranking(const SweepTrials& judged, const SweepRanking& ranking,
                                          const SweepTrials& fresh);
 

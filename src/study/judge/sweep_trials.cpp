@@ -16,6 +16,7 @@ bool is_circumstance(const std::vector<std::string>& path) {
   constexpr std::array<std::string_view, 5> kFields{"task/data", "task/placement", "privacy/budget",
                                                     "privacy/noise_multiplier", "privacy/delta"};
   if (std::ranges::count(kSections, path.front()) > 0) return true;
+  // A number of shards is a choice, even within one of kFields.
   if (path.size() < 2 || path.back() == "shards") return false;
   const std::string field = path[0] + "/" + path[1];
   return std::ranges::count(kFields, field) > 0;
@@ -59,10 +60,10 @@ bool can_be_averaged(std::optional<double> value, experiment::Outcome outcome, c
 ProblemSize problem_size_of_sweep(const Sweep& sweep, std::span<const TrialRecord> records) {
   std::vector<config::Axis> choices;
   for (const std::size_t axis : choice_axes(sweep)) choices.push_back(sweep.axes()[axis]);
-  // Without choices, cells under all circumstances are compared. Let their size vary, unless they differ only in spare
-  // miners beyond a counted quorum.
+  // Further miners are only spares if the quorum is a count.
   const bool adds_spares = adds_only_miners(varied_paths(sweep.axes())) &&
                            std::ranges::any_of(records, has_counted_quorum, &TrialRecord::figures);
+  // If no axis is a choice, all cells are compared. Their jobs may differ in size, unless they only add spares.
   if (choices.empty() && !adds_spares) return ProblemSize::varies;
   return problem_size_of(choices);
 }
@@ -94,6 +95,7 @@ SweepTrials::SweepTrials(const Sweep& sweep, RecordLayout layout, std::span<cons
   // Give each trial its value, and mark those that have failed.
   for (Trial& trial : trials_) {
     if (!trial.has_record) continue;
+    // If the AUC is needed, it is the value by which each run was judged.
     const std::optional<double> value = needs_auc ? trial.judgement.value : trial.first_metric;
     if (can_be_averaged(value, trial.judgement.outcome, traits_)) trial.value = value;
     const bool misses_target = needs_target() && !value;
@@ -102,7 +104,7 @@ SweepTrials::SweepTrials(const Sweep& sweep, RecordLayout layout, std::span<cons
 
   const bool counts_useful_shards = path_ == "useful_rate" || path_ == "useful_shards";
   if (counts_useful_shards) use_flop_if_shards_differ();
-  apply_implied_measures();
+  fail_cells_that_skip_work();
 }
 
 bool SweepTrials::read_records() {
@@ -122,12 +124,12 @@ bool SweepTrials::read_records() {
     trial.first_metric = view.figure(path_);
     trial.work = view.work;
     trial.facts = view.facts;
-    const bool misses_stop = view.figure(kStopFigure) == 0.0;
+    const bool misses_stop = view.figure(kStopFigure) == 0.0;  // The run has not reached its "stop_when".
     trial.is_failed = misses_stop;
     has_judgement = true;
 
-    // A constant answer does well if the run is judged by its AUC, but the metric is its accuracy, or refers to a
-    // target that such an answer reaches.
+    // Test whether a guess does well in this run. The run must be judged by its AUC, and the metric must reward a
+    // guess: it is the accuracy, or it refers to a target accuracy that a guess reaches.
     const bool is_judged_by_auc = trial.judgement.measure == experiment::Measure::auc;
     const bool guess_reaches_target = needs_target() && target <= trial.judgement.guess_accuracy;
     const bool rewards_guess = path_ == "test_accuracy" || guess_reaches_target;
@@ -160,13 +162,15 @@ void SweepTrials::use_flop_if_shards_differ() {
   }
 }
 
-void SweepTrials::apply_implied_measures() {
+void SweepTrials::fail_cells_that_skip_work() {
   std::vector<JudgedFigure> figures{{path_}};
   const bool compares_ratings =
       gains_from_missed_ratings(figures) && std::ranges::any_of(records_, has_ratings, &TrialRecord::key_figures);
   if (compares_ratings) fail_cells_with_little_work(kMeasureOfRatings);
-  if (!traits_.is_flattered()) return;
+  const bool improves_with_lost_work = traits_.is_flattered();
+  if (!improves_with_lost_work) return;
 
+  // Compare the useful work of the cells, by each measure that suits the figures.
   const bool has_stop_metric = layout_.index_of(kStopFigure) < layout_.metrics().size();
   if (has_stop_metric) figures.push_back({kStopFigure});
   const ProblemSize size = problem_size_of_sweep(*sweep_, records_);
@@ -195,6 +199,7 @@ void SweepTrials::fail_cells_with_little_work(const WorkMeasure& measure) {
   }
   for (std::uint64_t cell = 0; cell < cell_count; ++cell) mean_work[cell] /= std::max(1.0, runs[cell]);
 
+  // Fail the trials of each cell that falls too far short of the best cell in its group.
   std::vector<double> most_work_of_group(cell_count);
   for (std::uint64_t cell = 0; cell < cell_count; ++cell) {
     double& most_work = most_work_of_group[group_of(cell)];

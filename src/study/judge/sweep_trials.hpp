@@ -32,8 +32,9 @@ class SweepTrials {
 
   [[nodiscard]] const Sweep& sweep() const { return *sweep_; }
   [[nodiscard]] const RecordLayout& layout() const { return layout_; }
-  /// That of the first metric. If a constant answer does well by that, it is the AUC. If the metric counts shards that
-  /// hold different work, it is the same in flop.
+  /// The path of the figure by which the sweep is judged. It is the first metric, with two exceptions. It is the AUC if
+  /// a constant answer (a *guess*) does well by that metric. It counts flop if that metric counts shards, and these
+  /// hold different work.
   [[nodiscard]] const std::string& path() const { return path_; }
   [[nodiscard]] const experiment::FigureTraits& traits() const { return traits_; }
   [[nodiscard]] bool needs_target() const { return path_ == "time_to_target_s" || path_ == "bytes_to_target"; }
@@ -50,8 +51,8 @@ class SweepTrials {
   bool read_records();
   /// Replaces a figure that counts useful shards by the same in flop, if the shards of the cells hold different work.
   void use_flop_if_shards_differ();
-  /// Compares the work of the cells by each measure that the figure implies.
-  void apply_implied_measures();
+  /// Marks the cells as failed that may owe a good figure to doing less work, or to not waiting for ratings.
+  void fail_cells_that_skip_work();
   /// Marks the trials of a cell as failed if it does over kToleratedShortfall less work than a comparable cell.
   void fail_cells_with_little_work(const WorkMeasure& measure);
 

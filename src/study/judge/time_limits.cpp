@@ -32,6 +32,7 @@ bool slow_down_links(config::Choice<network::NetworkModel>& model) {
   auto options = std::make_shared<typename Model::Options>(*given);
   options->tcp = given->tcp.value_or(kPlainFluid);
   options->tcp->payload_share *= kSlowerSpeed;
+  // Replace the model by one of the same name, with these options.
   const auto& family = network::NetworkModel::family();
   model = {family.members().at(family.index_of(model.name())), std::move(options)};
   return true;

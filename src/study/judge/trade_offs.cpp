@@ -10,13 +10,14 @@ namespace {
 // Indices of requirements. The index after the last one stands for a failure that no limit explains.
 using RequirementSet = std::set<std::size_t>;
 
-// Returns the requirements that the new seeds of a check do not confirm. If its time limit lacks a margin, they include
-// those that fail on slower hardware.
+// Returns the requirements that the check of a design does not confirm.
 RequirementSet doubted_requirements(const Goal& goal, const DesignCheck& check) {
   RequirementSet doubted;
+  // Add those that the new seeds do not confirm. A sample has one constraint for each index of a RequirementSet.
   const Sample fresh = sample_of(goal, check.design);
   for (std::size_t i = 0; i < fresh.constraints.size(); ++i)
     if (fresh.constraints[i].ruling() != Ruling::confirmed) doubted.insert(i);
+  // If a time limit was too tight for slower hardware, add those that fail there.
   if (check.ruling != Ruling::no_margin) return doubted;
   const Sample slower = sample_of(goal, check.slower);
   for (std::size_t i = 0; i < slower.constraints.size(); ++i)
@@ -37,12 +38,13 @@ class TradeOffFinder {
  private:
   [[nodiscard]] const Design& chosen() const { return result_.designs[*result_.chosen]; }
 
-  // Whether a design other than the chosen one has had a check, or the checks have passed over it although it meets the
-  // goal and is better.
+  // Whether the checks have turned this design down in favour of the chosen one.
   [[nodiscard]] bool is_rejected(std::size_t index) const {
     if (index == result_.chosen) return false;
-    if (result_.check_of(index) != nullptr) return true;
+    const bool has_lost_its_check = result_.check_of(index) != nullptr;
+    if (has_lost_its_check) return true;
     if (result_.checks.empty()) return false;
+    // The checks have passed over an unchecked design if it meets the goal, and is better than the chosen one.
     const Standing standing = standing_of(goal_, result_.designs[index]);
     return standing.meets() && standing < standing_of(goal_, chosen());
   }
@@ -68,13 +70,14 @@ class TradeOffFinder {
     return missed_requirements(goal_, criteria) == std::vector{requirement};
   }
 
-  // Computes TradeOff::binds.
+  // Whether this requirement keeps the objective from being better.
   [[nodiscard]] bool binds(std::size_t requirement) const {
     constexpr double kClose = 0.01;
     const Criteria chosen_criteria = criteria_of(goal_, chosen()).value();
     const double chosen_objective = chosen_criteria.front();
     const double chosen_figure = chosen_criteria[requirement + 1];
-    // Test whether the chosen design is at the limit. A figure of 0, such as no loss, has not been pushed there.
+    // Test whether the chosen design is at the limit. A figure of 0, such as no loss, does not count, because it is
+    // natural and not forced by the limit.
     const bool is_at_limit = chosen_figure != 0 && goal_.requirements[requirement].distance(chosen_figure) <= kClose;
     if (is_at_limit) return true;
 
@@ -113,7 +116,7 @@ class TradeOffFinder {
   [[nodiscard]] std::optional<std::size_t> best_with_limit(std::size_t requirement, double share) const {
     const Goal changed = goal_.loosened(requirement, share);
     std::optional<std::size_t> best;
-    Standing best_standing;
+    Standing best_standing;  // begins as that of a design without a result
     for (std::size_t index = 0; index < result_.designs.size(); ++index) {
       const Design& design = result_.designs[index];
       if (!design.has_all_seeds) continue;

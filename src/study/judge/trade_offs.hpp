@@ -4,6 +4,9 @@
 /// A design that is better than the answer may meet the goal on the seeds of the search, and still be *rejected*: it
 /// has failed on new seeds or on slower hardware, or it has even less slack than one that has. Such a design counts as
 /// missing the conditions that failed in those checks.
+///
+/// The *criteria* of a design are its objective, followed by the figure of each requirement. Its *standing* orders it
+/// among the others, and the lower one is better.
 #pragma once
 
 #include "study/judge/design_check.hpp"

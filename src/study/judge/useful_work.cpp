@@ -14,13 +14,15 @@
 namespace stakemine::study {
 namespace {
 
-// Whether the goal asks for something that lost work cannot flatter.
+// Whether the goal asks for something that lost work makes worse: the useful work itself, or a good result.
 bool demands_quality(const JudgedFigure& figure) {
   using enum experiment::LostWork;
   const experiment::LostWork effect = figure.traits.lost_work;
-  if (effect == counted) return true;
+  const bool is_useful_work_itself = effect == counted;
+  if (is_useful_work_itself) return true;
   const bool is_worsened_by_loss = effect == harms || effect == until_target;
-  return is_worsened_by_loss && figure.wanted == figure.traits.better;
+  const bool wants_good_value = figure.wanted == figure.traits.better;
+  return is_worsened_by_loss && wants_good_value;
 }
 
 // Whether the field with this path may change how much work a shard is. `step_time` does not count, because a shorter
@@ -91,6 +93,7 @@ const JudgedFigure* first_flattered_figure(std::span<const JudgedFigure> figures
 WorkMeasure::Basis basis_of_compared_work(std::span<const JudgedFigure> figures, experiment::LostWork effect,
                                           ProblemSize size) {
   using enum experiment::LostWork;
+  // In a plan from before 0.12.0, a demand for a high speed-up or efficiency (`sizes_job`) lets the job vary.
   const auto lets_job_grow = [](const JudgedFigure& figure) {
     return figure.traits.sizes_job && figure.wanted == experiment::Better::higher;
   };
@@ -134,7 +137,7 @@ experiment::Better wanted_by(const config::Condition& condition) {
 double WorkMeasure::of(const RunWork& work) const {
   if (basis == Basis::ratings) return 1 - work.missed_ratings;
   if (basis == Basis::region) {
-    if (figure >= work.lost_in_region.size()) return 1;
+    if (figure >= work.lost_in_region.size()) return 1;  // The run has stored no loss of this region.
     return 1 - work.lost_in_region[figure].value_or(0);
   }
 
@@ -142,7 +145,7 @@ double WorkMeasure::of(const RunWork& work) const {
   const bool excuses_loss = allows_loss || allows_lost_work;
   const double excused_shards = excuses_loss ? work.lost_share * work.assigned : 0;
   const double shards = work.useful + excused_shards;
-  // Subtract more if the lost shards are longer than the mean, because they count as so many more.
+  // Subtract the share by which the lost work exceeds the lost shards. It is positive if long shards were lost.
   const double further_loss = allows_lost_work ? 0 : std::max(0.0, work.lost_work_share - work.lost_share);
   const double done = std::max(0.0, shards - further_loss * work.assigned);
   if (basis == Basis::assigned) return done / std::max(1.0, work.assigned);
@@ -200,7 +203,8 @@ std::string_view objective_in_flop(const Sweep& sweep) {
 std::vector<WorkMeasure> implied_measures(std::span<const JudgedFigure> figures, ProblemSize size) {
   const JudgedFigure* const flattered = first_flattered_figure(figures);
   if (flattered == nullptr || std::ranges::any_of(figures, demands_quality)) return {};
-  // Compare no work for a total until a target, which includes the effect of the loss.
+  // Compare no work if the figure is a total, and the run must reach its "stop_when". Lost work then prolongs the run,
+  // so the total already shows it.
   const experiment::LostWork effect = flattered->traits.lost_work;
   const bool is_total = effect == experiment::LostWork::flatters_run;
   if (is_total && has_judged_figure(figures, "stop_when/reached")) return {};
@@ -216,6 +220,7 @@ std::vector<WorkMeasure> implied_measures(std::span<const JudgedFigure> figures,
 bool gains_from_missed_ratings(std::span<const JudgedFigure> figures) {
   return std::ranges::any_of(figures, [](const JudgedFigure& figure) {
     const experiment::LostWork effect = figure.traits.lost_work;
+    // Any figure may gain, except one that lost work does not improve, and a quality of the result, which it harms.
     return effect != experiment::LostWork::no_gain && effect != experiment::LostWork::harms;
   });
 }

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Keeps a design from being the best by time, bytes or cost because it does less than the others.
+///
+/// Lost work *flatters* a figure if it makes the figure look better, as it does with the time of a round.
+/// experiment::LostWork says for each figure what lost work does to it.
 #pragma once
 
 #include "stakemine/config/axis.hpp"
@@ -25,11 +28,17 @@ inline constexpr double kToleratedShortfall = 0.1;
 
 /// One way in which the work of designs is compared.
 struct WorkMeasure {
-  enum class Basis : std::uint8_t { run, round, assigned, region, ratings };
+  enum class Basis : std::uint8_t {
+    run,       ///< the useful work of a whole run
+    round,     ///< that of a mean round
+    assigned,  ///< the useful share of the assigned work
+    region,    ///< the share that one region has not lost
+    ratings,   ///< the share that was rated in time
+  };
   Basis basis = Basis::run;
   bool allows_loss = false;       ///< a condition of the user limits lost shards, so they count as done
-  bool allows_lost_work = false;  ///< another one limits their work, so it does not matter how long they are
-  std::size_t figure = 0;         ///< for a region: the index of a figure about it
+  bool allows_lost_work = false;  ///< one limits the lost work, so long lost shards count as done too
+  std::size_t figure = 0;         ///< for a region: its index in RunWork::lost_in_region
   std::string region{};           ///< such as "regions/asia"
   bool in_flop = false;           ///< for a run or round whose shards take any work; else it counts shards
 
