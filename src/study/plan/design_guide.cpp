@@ -70,7 +70,8 @@ double unit_of_scale(double limit, std::span<const Criteria> all, std::size_t cr
 }  // namespace
 
 SeedCorrection::SeedCorrection(const Goal& goal, std::span<const Design> designs) : goal_(goal) {
-  // Collect the criteria of all designs with a result. Those with several seeds also give a pair.
+  // Collect the criteria of all designs with a result. For those with several seeds, also pair the criteria
+  // of the first seed with those of all seeds.
   std::vector<Criteria> all;
   std::vector<SeedPair> pairs;
   for (const Design& design : designs) {
@@ -83,8 +84,10 @@ SeedCorrection::SeedCorrection(const Goal& goal, std::span<const Design> designs
   }
 
   // Choose a scale for the objective, which has no limit, and then for each requirement.
+  constexpr double kNoLimit = 0;
+  constexpr std::size_t kObjectiveCriterion = 0;
   const double objective_sign = goal.direction == PlanGoal::least ? 1 : -1;
-  scales_.push_back({.unit = objective_sign * unit_of_scale(0, all, 0)});
+  scales_.push_back({.unit = objective_sign * unit_of_scale(kNoLimit, all, kObjectiveCriterion)});
   for (const Requirement& requirement : goal.requirements) {
     const std::size_t criterion = scales_.size();
     const double sign = requirement.is_upper_limit() ? 1 : -1;
@@ -101,6 +104,7 @@ void SeedCorrection::fit_shift(std::size_t criterion, std::span<const SeedPair> 
     const auto& [of_first_seed, of_all_seeds] = pair;
     return scaled(criterion, of_all_seeds[criterion]) - scaled(criterion, of_first_seed[criterion]);
   };
+  // The offset is the mean of the shifts, and the deviation is their sample standard deviation.
   Scale& scale = scales_[criterion];
   const auto count = static_cast<double>(pairs.size());
   for (const SeedPair& pair : pairs) scale.offset += shift_of(pair) / count;
@@ -194,23 +198,24 @@ DesignGuide::Target DesignGuide::target_of(const Goal& goal) const {
     target.leaders.push_back(known_[index].point);
   }
 
-  // Loosen the limits slightly. A figure that equals its limit in many designs, as a lost share does under a quorum,
-  // must count as safe.
+  // Loosen the limits slightly, so that a figure that equals its limit counts as safe. The lost share under a quorum
+  // does so in many designs.
   for (double& limit : target.limits) limit += kSlack;
   return target;
 }
 
 double DesignGuide::log_promise(const Target& target, const DesignPoint& point, double to_beat) const {
-  if (known_.empty()) return 0;
+  if (known_.empty()) return 0;  // Without a model, all points promise the same.
   const Surrogate::Position position = space_->positions(point);
-  double promise = 0;
+  double promise = 0;  // a logarithm, so factors are added
   if (target.best) promise = log_expected_gain(*target.best, models_.front().predict(position));
 
   // Multiply the gain by the probability to meet each limit, and by that to have a result at all. Each factor can only
   // lower the promise, so the rest are skipped once it is down to `to_beat`.
   for (std::size_t i = 0; i < target.limits.size() && promise > to_beat; ++i)
     promise += log_chance_below(target.limits[i], models_[i + 1].predict(position));
-  if (has_failures_ && promise > to_beat) promise += log_chance_below(0, failures_.predict(position));
+  constexpr double kFailureThreshold = 0;  // halfway between the labels of a result (−1) and of a failure (1)
+  if (has_failures_ && promise > to_beat) promise += log_chance_below(kFailureThreshold, failures_.predict(position));
   return promise;
 }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Chooses the designs that a plan runs next: those with the largest expected improvement of the objective, times the
 /// probability that they meet all conditions (Gardner et al. 2014, Bayesian Optimization with Inequality Constraints).
+///
+/// The *criteria* of a design are its objective, at index 0, followed by the figure of each requirement.
 #pragma once
 
 #include "study/judge/goal.hpp"
@@ -29,7 +31,7 @@ class SeedCorrection {
 
  private:
   struct Scale {
-    double unit = 1;       // negative if more is better
+    double unit = 1;       // the figure at which it turns logarithmic; negative if more is better
     double offset = 0;     // the mean shift from the first seed to all seeds
     double deviation = 0;  // of that shift
   };

@@ -9,6 +9,7 @@
 namespace stakemine::study {
 namespace {
 
+// Returns the number of the run in the journal. It is a hash of the hardware, the repetition and the design.
 std::uint64_t number_of_design_run(const WantedRuns& wanted, std::uint64_t repetition) {
   return search_trial_number(mark_of(wanted.hardware) + std::to_string(repetition) +
                              text_of_changes(wanted.design->changes));

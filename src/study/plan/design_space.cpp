@@ -81,7 +81,7 @@ double SearchAxis::finest_step(double value) const {
   const double width = high_ - low_;
   const double step = kShare * std::min(std::abs(value), width);
   if (is_whole_) return std::max(1.0, std::floor(step));
-  // Bound the step from below unless the range is positive. Next to 0, two values never differ by only 1 %.
+  // Keep a minimum step if the range is not all positive, because 1 % of a value near 0 would be almost no step.
   const double min_step = low_ > 0 ? 0 : kShareNextToZero * width;
   return std::max(step, min_step);
 }
@@ -121,7 +121,7 @@ double SearchAxis::with_margin(double value) const {
   if (!is_time_limit) return value;
   if (is_range()) {
     if (value <= 0) return value;
-    const double longer = study::with_margin(PlanGoal::least, value);
+    const double longer = study::with_margin(PlanGoal::least, value);  // `least` lengthens the limit.
     return rounded(std::min(longer, high_));
   }
   const auto choice = static_cast<std::size_t>(value);
@@ -147,7 +147,7 @@ DesignSpace::DesignSpace(const Sweep& sweep) {
 
   // Give each sequence the fractional part of a prime's square root as its stride. The multiples of these fill a cube
   // evenly (Weyl 1916), so the search draws no random numbers.
-  const std::size_t sequences = 2 * axes_.size() + 1;
+  const std::size_t sequences = 2 * axes_.size() + 1;  // next_variation() needs two for each axis, and one more
   std::vector<std::uint64_t> primes;
   for (std::uint64_t number = 2; primes.size() < sequences; ++number) {
     const auto divides_number = [&](std::uint64_t prime) { return number % prime == 0; };
@@ -159,6 +159,7 @@ DesignSpace::DesignSpace(const Sweep& sweep) {
 }
 
 double DesignSpace::evenly(std::uint64_t index, std::size_t sequence) const {
+  // Take the fractional part of so many strides, starting from the middle of [0, 1).
   const double sum = 0.5 + static_cast<double>(index) * strides_[sequence];
   return sum - std::floor(sum);
 }
@@ -193,6 +194,7 @@ DesignPoint DesignSpace::next_variation(DesignPoint point) {
   constexpr double kLongestMove = 0.5;
   constexpr double kShortestMove = 0.01;
   const std::size_t axis_count = axes_.size();
+  // The probability that an axis changes is kChanceOfRange for a range, and this for an axis of choices.
   const double chance_of_choice = 1 / static_cast<double>(axis_count);
   ++variations_;
 

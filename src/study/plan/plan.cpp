@@ -27,8 +27,7 @@ constexpr std::uint64_t kFirstValues = 9;
 constexpr double kPlanTolerance = 0.01;
 // A bisection is limited to so many halvings, because next to 0 two values never differ by less than 1 %.
 constexpr int kMaxBisections = 64;
-// After so many halvings, the search takes geometric means. It then replaces an end of 0 by this number, which as a
-// time is one tick of the clock.
+// A geometric mean replaces an end of 0 by this number. As a time, it is one tick of the clock.
 constexpr double kSmallestPlanNumber = 1e-9;
 
 // Describes the first values of a plan as the axis of a sweep.
@@ -81,7 +80,7 @@ RunRequest plan_request(const PlanConfig& plan, const PlanSubject& subject, cons
 std::vector<RunRequest> first_requests(const PlanConfig& plan, const PlanSubject& subject) {
   std::vector<RunRequest> requests;
   for (const config::Value& value : first_values(plan))
-    requests.push_back(plan_request(plan, subject, value, {0, plan.seeds}));
+    requests.push_back(plan_request(plan, subject, value, {.first = 0, .count = plan.seeds}));
   return requests;
 }
 
@@ -147,7 +146,7 @@ std::vector<config::Value> next_middles(const PlanConfig& plan, const config::Va
 }
 
 // Inserts middles, from the back of the list, wherever two neighbours of equal sign differ by over a factor of three.
-// In a wide range, the last steps between the values to check would otherwise go much too far.
+// The judge tests these values one after another, and would otherwise jump to a much safer value than it needs.
 void split_large_plan_steps(const PlanConfig& plan, std::vector<config::Value>& values) {
   constexpr std::size_t kMaxWithSteps = 16;
   constexpr double kLargestStep = 3;
@@ -155,7 +154,8 @@ void split_large_plan_steps(const PlanConfig& plan, std::vector<config::Value>& 
   while (i > 0 && values.size() < kMaxWithSteps) {
     const double left = config::number_in_base_unit(values[i - 1]);
     const double right = config::number_in_base_unit(values[i]);
-    const bool may_stay = left * right <= 0 || std::max(left / right, right / left) <= kLargestStep;
+    const bool has_no_ratio = left * right <= 0;  // One is 0, or their signs differ.
+    const bool may_stay = has_no_ratio || std::max(left / right, right / left) <= kLargestStep;
     std::optional<config::Value> middle;
     if (!may_stay) middle = middle_of(plan, values[i - 1], values[i]);
     if (middle) {
@@ -203,7 +203,8 @@ class PlanSearch {
   // Whether the search has found a value that meets the conditions, or cannot go on because a run is missing.
   [[nodiscard]] bool has_ended() const { return result_.meets || lacks_runs(); }
 
-  // Adds the implied conditions to the goal, and judges the first attempts again with them.
+  // Adds the conditions that the user need not write: a run does enough useful work, and reaches its "stop_when". It
+  // then judges the first attempts again with them.
   void imply_conditions() {
     complete_goal(goal_, plan_, result_.attempts);
     for (const Requirement& requirement : goal_.requirements) {
@@ -224,7 +225,8 @@ class PlanSearch {
   // Returns the safest value that the judge may test: the first of the initial values beyond the answer that fails, or
   // else the end of the range. Null if none lies beyond the answer.
   [[nodiscard]] const PlanAttempt* safest_attempt(const PlanAttempt& answer, const StoredRules& rules) const {
-    // Pass over the failing values if faults are rare, because a single fault may have caused the miss.
+    // Go on past failing values if faults are rare, because a single fault may have caused the failure. The judge from
+    // before 0.10.0 never did.
     const bool stops_at_miss = !rules.has_rare_faults || rules.has_old_judge;
     const auto first_attempts = std::span{result_.attempts}.first(first_values(plan_).size());
     const PlanAttempt* safest = nullptr;
@@ -236,14 +238,14 @@ class PlanSearch {
     return safest;
   }
 
-  // Returns the values that the judge may test, the safest first and the answer last. Each further one halves the
-  // distance to the answer, or for a time limit to the answer plus its margin.
+  // Returns the values that the judge may test, the safest first and the answer last.
   [[nodiscard]] std::vector<config::Value> values_to_check(const PlanAttempt& answer, const StoredRules& rules) const {
     constexpr std::size_t kMaxValues = 7;
     const PlanAttempt* const safest = safest_attempt(answer, rules);
     if (safest == nullptr) return {answer.value};
 
-    // The list ends with the answer. A time limit with its margin comes before it, unless the safest value is nearer.
+    // Build the end of the list. If the answer is a time limit, insert that limit with a margin for slower hardware
+    // before it, unless this would reach the safest value.
     std::vector<config::Value> nearest{answer.value};
     if (rules.tests_margin) {
       const double limit_s = with_margin(plan_.goal, answer.number);
@@ -251,14 +253,16 @@ class PlanSearch {
         nearest.insert(nearest.begin(), config::value_like(limit_s, answer.value));
     }
 
+    // Begin with the safest value, and halve the distance to that end again and again.
     std::vector<config::Value> values{safest->value};
     while (values.size() < kMaxValues) {
-      const std::vector<config::Value> middle = next_middles(plan_, nearest.front(), values.back(), 1);
+      const std::vector<config::Value> middle = next_middles(plan_, nearest.front(), values.back(), /*max_count=*/1);
       if (middle.empty()) break;
       values.push_back(middle.front());
     }
     values.insert(values.end(), nearest.begin(), nearest.end());
-    if (rules.is_at_boundary) split_large_plan_steps(plan_, values);
+    const bool is_old_plan = !rules.is_at_boundary;  // from before 0.9.0, whose journal lacks further values
+    if (!is_old_plan) split_large_plan_steps(plan_, values);
     return values;
   }
 
@@ -269,13 +273,13 @@ class PlanSearch {
     const bool is_stored = runs_.find(number) != nullptr;
     if (!is_stored && subject_.config) {
       const config::Override change{config::pointer_tokens(plan_.pointer), answer.value};
-      const RunView first_run = goal_.layout.view(answer.runs.front(), 0);
+      const RunView first_run = goal_.layout.view(answer.runs.front(), /*seed=*/0);
       const double shards = first_run.work ? first_run.work->assigned : 0;
       const JudgeRules rules = JudgeRules::of(subject_.config(answer.value), {&change, 1}, shards);
       TrialRecord record;
       record.trial = number;
       record.values = values_to_store(rules);
-      runs_.store(record, {});
+      runs_.store(record, Trial{});
     }
     return stored_rules(plan_, runs_.find(number));
   }
@@ -284,13 +288,15 @@ class PlanSearch {
   void check(const PlanAttempt& answer) {
     const StoredRules rules = rules_for(answer);
     const auto measure_on = [this](const config::Value& value, SeedRange seeds, Hardware hardware) {
-      return measure(value, seeds, {}, hardware);
+      return measure(value, seeds, /*ahead=*/{}, hardware);
     };
+    // Offers the middle of two values, if the further one misses a condition that the nearer one meets.
     const auto between = [this](const PlanAttempt& nearer, const PlanAttempt& further) -> std::vector<config::Value> {
       const std::uint64_t missed_only_by_further = misses_of(further).bits & ~misses_of(nearer).bits;
       if (missed_only_by_further == 0) return {};
-      return next_middles(plan_, nearer.value, further.value, 1);
+      return next_middles(plan_, nearer.value, further.value, /*max_count=*/1);
     };
+    // Make no longer runs if the plan itself varies the rounds, or if the answer's run has stored no length for them.
     const bool may_repeat = plan_.pointer != "/rounds" && stored_longer_length(answer.runs.front().facts).has_value();
     const auto repeat = [&](const config::Value& value, SeedRange seeds) {
       return may_repeat ? long_run_of(value, seeds) : nullptr;
@@ -302,7 +308,8 @@ class PlanSearch {
                      .repeat = repeat};
     const bool has_all_runs = check_answer(plan_, rules, std::move(tools), result_);
 
-    // Count a plan from before 0.9.0 as finished anyway. It may have ended without a check, or after the first one.
+    // The plan is finished if it has all runs. One from before 0.9.0 is finished anyway, because it may have ended
+    // without a check, or after the first one. Only the rules of such a plan lack `is_at_boundary`.
     const bool is_old_plan = !rules.is_at_boundary;
     if (has_all_runs || is_old_plan) {
       result_.wanted.clear();
@@ -330,7 +337,8 @@ class PlanSearch {
     repeated.figures = watched_figures(goal_);
     // Also watch the lost share if a condition's figure has a steady state. Under a deadline, a round stays short
     // however much work it loses.
-    const auto conditions = std::span{goal_.layout.metrics()}.first(repeated.figures.size());
+    const std::size_t condition_count = repeated.figures.size();  // Their figures are the first metrics.
+    const auto conditions = std::span{goal_.layout.metrics()}.first(condition_count);
     const auto has_steady_state = [](const StoredMetric& metric) { return metric.traits.has_steady_state(); };
     if (std::ranges::any_of(conditions, has_steady_state)) repeated.figures.push_back({"lost_share"});
     return repeat_for_longer(std::move(repeated), runs_);
@@ -338,7 +346,7 @@ class PlanSearch {
 
   // Adds the attempt with this value. Returns false if a run is missing. \param ahead as for measure().
   bool attempt(const config::Value& value, std::span<const config::Value> ahead = {}) {
-    const std::optional<PlanAttempt> made = measure(value, {0, plan_.seeds}, ahead);
+    const std::optional<PlanAttempt> made = measure(value, {.first = 0, .count = plan_.seeds}, ahead);
     if (made) result_.attempts.push_back(*made);
     return made.has_value();
   }
@@ -375,6 +383,7 @@ class PlanSearch {
     return made;
   }
 
+  // Returns the conditions that the attempt misses, as bits, and its distance from them.
   [[nodiscard]] Misses misses_of(const PlanAttempt& tried) const {
     return study::misses_of(goal_, design_of(goal_, tried));
   }
@@ -389,8 +398,9 @@ class PlanSearch {
   void search_between_misses() {
     search_between_different_misses();
     if (has_ended()) return;
-    // Search for a dip only with `digits`. The journal of a plan without them, as before 0.9.0, lacks these runs.
-    if (plan_.digits) search_dip();
+    // A plan without `digits`, as before 0.9.0, has no runs for a dip in its journal.
+    const bool may_search_dip = plan_.digits.has_value();
+    if (may_search_dip) search_dip();
     if (has_ended()) return;
     result_.outcome = PlanOutcome::out_of_reach;
     const auto remoteness = [this](const PlanAttempt& tried) { return remoteness_of(tried); };
@@ -405,7 +415,7 @@ class PlanSearch {
     };
     const auto neighbours = std::ranges::adjacent_find(result_.attempts, fail_differently);
     if (neighbours == result_.attempts.end()) return;
-    PlanAttempt preferred = *neighbours;
+    PlanAttempt preferred = *neighbours;  // the one that is nearer to the preferred end of the range
     PlanAttempt other = *std::next(neighbours);
     for (int step = 0; step < kMaxBisections; ++step) {
       const bool has_middle = try_middle(preferred, other);
@@ -423,29 +433,30 @@ class PlanSearch {
   // Tries the value between two that fail. If it meets the conditions, this bisects from there towards `preferred`,
   // which ends the search. Returns false if no value is left between the two.
   bool try_middle(const PlanAttempt& preferred, const PlanAttempt& other) {
-    const std::vector<config::Value> middle = next_middles(plan_, preferred.value, other.value, 1);
+    const std::vector<config::Value> middle = next_middles(plan_, preferred.value, other.value, /*max_count=*/1);
     if (middle.empty()) return false;
     const bool has_runs = attempt(middle.front());
     if (has_runs && result_.attempts.back().meets) bisect(result_.attempts.back(), preferred);
     return true;
   }
 
-  // Returns the distance of the attempt from the implied conditions, and then from the stated ones. The first is at
-  // most 1 if the attempt has a mean.
+  // Returns how far the attempt is from success, as a key for sorting. The first number is its distance from the
+  // implied conditions (no failure, enough useful work), and the second that from the conditions of the user.
   [[nodiscard]] std::pair<double, double> remoteness_of(const PlanAttempt& tried) const {
-    constexpr double kDistanceWithoutMean = 2;
+    constexpr double kDistanceWithoutMean = 2;  // Any attempt with a mean has at most 1.
     if (!tried.mean) return {kDistanceWithoutMean, 0};
     const Misses misses = misses_of(tried);
     const double by_failure = tried.misses_stop || misses.has_failed ? 1 : 0;
     const double by_lost_work = tried.loses_too_much ? tried.lost_share() : 0;
     const double from_implied = std::max(by_failure, by_lost_work);
     if (!plan_.further_conditions.empty()) return {from_implied, misses.distance};
+    // With a single condition, take the distance in the unit of its figure.
     const double limit = goal_.requirements[0].condition.limit;
     return {from_implied, std::abs(*tried.mean - limit)};
   }
 
-  // Halves the gaps on both sides of the closest value, until the curve there is too flat to reach the limit. A figure
-  // that falls and rises again may meet its limit only in a narrow dip.
+  // Looks for a narrow dip in which a figure that falls and rises again meets its limit. It halves the gaps on both
+  // sides of the attempt that is closest to the limit, until the curve there is too flat to reach it.
   void search_dip() {
     constexpr int kMaxSteps = 6;
     for (int step = 0; step < kMaxSteps; ++step) {
@@ -459,7 +470,7 @@ class PlanSearch {
       const auto closest = static_cast<std::size_t>(found - ordered.begin());
       if (!may_dip_to_limit(ordered, closest)) return;
 
-      const std::span<const PlanAttempt> nearby = attempts_around(ordered, closest, 1);
+      const std::span<const PlanAttempt> nearby = attempts_around(ordered, closest, /*radius=*/1);
       for (std::size_t i = 0; i + 1 < nearby.size(); ++i) {
         try_middle(nearby[i], nearby[i + 1]);
         if (has_ended()) return;
@@ -474,7 +485,7 @@ class PlanSearch {
     if (from_implied > 0) return false;
     const double steep_distance = 2 * from_stated;
     const auto is_far = [&](const PlanAttempt& tried) { return remoteness_of(tried).second > steep_distance; };
-    return std::ranges::any_of(attempts_around(ordered, closest, 2), is_far);
+    return std::ranges::any_of(attempts_around(ordered, closest, /*radius=*/2), is_far);
   }
 
   // The attempt at `centre`, and up to `radius` others on each side of it.
@@ -499,7 +510,7 @@ class PlanSearch {
   }
 
   // Narrows the interval between a value that meets the conditions and one that fails, and puts its ends into the
-  // result. If halving does not get there, it takes as many geometric means again before it gives up.
+  // result. It takes up to kMaxBisections middles, then as many geometric means, and then gives up.
   void bisect(PlanAttempt meets, PlanAttempt fails) {
     for (int step = 0; !ends_bisection(plan_, meets.number, fails.number); ++step) {
       const bool is_geometric = step >= kMaxBisections;
@@ -568,8 +579,9 @@ std::vector<config::Value> first_values(const PlanConfig& plan) {
 
 PlanResult follow_plan(const PlanConfig& plan, const config::Condition& condition,
                        std::span<const TrialRecord> records) {
+  // Only look up records, so that neither a subject nor threads are needed.
   SearchRuns runs{records};
-  return PlanSearch{plan, condition, {}, runs, 0}.follow();
+  return PlanSearch{plan, condition, PlanSubject{}, runs, /*width=*/0}.follow();
 }
 
 void check_plan(const PlanConfig& plan, const PlanSubject& subject, config::InputFiles& inputs) {

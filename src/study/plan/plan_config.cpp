@@ -18,7 +18,8 @@ std::span<const std::pair<std::string_view, PlanGoal>> enum_names(PlanGoal /*typ
 }
 
 NamedHash identity_of(const PlanConfig& plan) {
-  // Leave out the digits. They only decide which values are tried, and the number of a run covers its value.
+  // Hash the plan without its digits. They only decide which values are tried, and the journal identifies each run by
+  // its value anyway.
   PlanConfig question = plan;
   question.digits.reset();
   config::ValueBuilder builder;

@@ -56,6 +56,7 @@ std::vector<DesignPoint> points_across(const DesignSpace& space, const DesignPoi
 double error_of_mean(const Design& design, std::size_t metric) {
   const double mean = design.mean(metric).value_or(0);
   const auto count = static_cast<double>(design.runs.size());
+  // Get one number for each run, such that their mean is `mean` even if the metric is a ratio.
   const std::vector<double> values = linearised(design.kind(metric), design.observations(metric));
   double squares = 0;
   for (const double value : values) squares += std::pow(value - mean, 2);
@@ -77,7 +78,7 @@ class SizingSearch {
     try {
       explore();
       polish(goal_);
-      widen();
+      search_across_axes();
       if (is_met(goal_)) {
         try_other_limits();
         polish(goal_);
@@ -107,6 +108,7 @@ class SizingSearch {
     return std::ranges::find(points_, point) != points_.end();
   }
 
+  // Adds the wanted runs to their designs, or ends the search if some are missing.
   void fill(const std::vector<WantedRuns>& wanted) {
     const bool has_all_runs = runs_->fill(goal_.layout, wanted);
     if (!has_all_runs) throw RunsAreMissing{};
@@ -150,7 +152,7 @@ class SizingSearch {
   // Gives all seeds to the design that does the most useful work, because the work of each design is compared with it.
   // This reference is chosen by the first seed. If it does less under the other seeds, a few of its rivals get all
   // seeds too.
-  void measure_most_work(const WorkMeasure& measure) {
+  void give_seeds_to_most_work(const WorkMeasure& measure) {
     constexpr double kMinLead = 1.01;
     while (true) {
       // Find the most work among the designs with all seeds, and the strongest rival among the others.
@@ -170,7 +172,8 @@ class SizingSearch {
       }
       if (rival == nullptr) return;
 
-      // A rival that leads under the first seed always gets all seeds. Of those that lead only the means, a few do.
+      // Give the rival all seeds if its first seed beats the first seeds of the designs that have them all. If it beats
+      // only their means, it gets them as long as `rivals_left_` lasts.
       const bool leads_first_seeds = rival_work > kMinLead * max_first_work;
       const bool leads_means = rival_work > kMinLead * max_mean_work;
       if (!leads_first_seeds) {
@@ -181,18 +184,19 @@ class SizingSearch {
     }
   }
 
-  // Gives all seeds to the designs that may be the best for this goal, and updates the reference for useful work.
-  void complete(const Goal& goal) {
-    complete_likely_designs(goal);
+  // Gives all seeds to the designs that may be the best for this goal, since only those with all seeds count. It also
+  // updates the reference for useful work: the most work that any design does.
+  void update_best(const Goal& goal) {
+    give_seeds_to_challengers(goal);
     if (result_.chosen) return;  // The reference must not change once a design has been chosen.
     for (const Requirement& requirement : goal_.requirements)
-      if (requirement.work) measure_most_work(*requirement.work);
+      if (requirement.work) give_seeds_to_most_work(*requirement.work);
     find_most_work(goal_, result_.designs);
-    complete_likely_designs(goal);  // With the new reference, other designs may be the best.
+    give_seeds_to_challengers(goal);  // With the new reference, other designs may be the best.
   }
 
   // Gives all seeds to each design that may be better than the best one that has them, the most likely first.
-  void complete_likely_designs(const Goal& goal) {
+  void give_seeds_to_challengers(const Goal& goal) {
     if (seeds_ <= 1) return;
     while (Design* const challenger = likeliest_challenger(goal)) give_all_seeds(*challenger);
   }
@@ -203,7 +207,7 @@ class SizingSearch {
     const SeedCorrection correction{goal_, result_.designs};
     const Standing to_beat = best_standing(goal);
     Design* likeliest = nullptr;
-    Standing of_likeliest;
+    Standing of_likeliest;  // begins as that of a design without a result
     for (Design& design : result_.designs) {
       if (design.has_all_seeds) continue;
       const Standing optimistic = standing_of(goal, correction.estimate(design, kDeviations));
@@ -231,7 +235,7 @@ class SizingSearch {
       }
     }
     const bool has_new_points = try_points(points);
-    complete(goal_);
+    update_best(goal_);
     return has_new_points;
   }
 
@@ -250,7 +254,7 @@ class SizingSearch {
         valid_point.push_back(space_.axes()[axis].value_of(valid_cell[axis]));
       try_points({valid_point});
     }
-    complete(goal_);
+    update_best(goal_);
   }
 
   // The points that the guide proposes together.
@@ -294,7 +298,7 @@ class SizingSearch {
       if (!has_new_points) return;
       const bool is_quiet = batch.first_promise < kMinPromise;
       quiet_batches = is_quiet ? quiet_batches + 1 : 0;
-      complete(goal_);
+      update_best(goal_);
     }
     try_neighbouring_choices();
   }
@@ -312,7 +316,7 @@ class SizingSearch {
       DesignPoint point = points_[*leader];
       point[axis] = space_.axes()[axis].moved(point[axis], direction * steps);
       try_points({point});
-      complete(goal);
+      update_best(goal);
 
       const bool has_gained = best(goal) != leader;
       const bool is_finest_step = steps == 1;
@@ -322,7 +326,8 @@ class SizingSearch {
       } else if (is_finest_step && gains_to_wait > 0) {
         --gains_to_wait;
       }
-      steps = gains_to_wait > 0 ? std::ceil(steps / 2) : steps * kGrowth;
+      const bool is_shrinking = gains_to_wait > 0;
+      steps = is_shrinking ? std::ceil(steps / 2) : steps * kGrowth;
     }
   }
 
@@ -354,13 +359,13 @@ class SizingSearch {
       const bool has_new_points = try_points(points);
       if (!has_new_points) break;
     }
-    for (const Goal& goal : goals) complete(goal);
-    complete(goal_);
+    for (const Goal& goal : goals) update_best(goal);
+    update_best(goal_);
   }
 
   // Tries designs that are far from the best one, and goes on from a better one. A figure can jump, for example where
   // one slow miner decides. The fitted models and short moves miss a better design beyond such a jump.
-  void widen() {
+  void search_across_axes() {
     constexpr std::size_t kMaxPasses = 8;
     const std::size_t max_explored = max_explored_designs(space_);
     for (std::size_t pass = 0; pass < kMaxPasses; ++pass) {
@@ -369,11 +374,12 @@ class SizingSearch {
       std::vector<DesignPoint> points = points_across(space_, points_[*leader], pass);
       std::erase_if(points, [this](const DesignPoint& point) { return was_tried(point); });
 
-      // Allow twice the runs while no design meets the goal. To say wrongly that none does is the worst answer.
+      // Stop at the budget: 1.5 times that of the exploration, or 3 times while no design meets the goal. To say
+      // wrongly that none does is the worst answer.
       const std::size_t max_runs = is_met(goal_) ? 3 * max_explored / 2 : 3 * max_explored;
       if (designs_run_ + points.size() > max_runs) return;
       try_points(points);
-      complete(goal_);
+      update_best(goal_);
 
       const bool has_leader_held = is_met(goal_) && best(goal_) == leader;
       if (has_leader_held) return;
@@ -382,8 +388,8 @@ class SizingSearch {
     }
   }
 
-  // Tries the best design with each range moved about as far as the limits of these goals have moved. That often meets
-  // such a limit, while the models are rough away from the best design.
+  // Tries the best design with one range at a time moved by 10 % and 15 %, up and down. The limits of these goals have
+  // moved by about as much, so such a design often meets one that the guide's models are too rough to find.
   void try_nearby_designs(const std::vector<Goal>& goals) {
     const std::optional<std::size_t> leader = best(goal_);
     if (!leader || goals.empty()) return;
@@ -400,8 +406,8 @@ class SizingSearch {
       }
     }
     try_points(points);
-    for (const Goal& goal : goals) complete(goal);
-    complete(goal_);
+    for (const Goal& goal : goals) update_best(goal);
+    update_best(goal_);
   }
 
   // Searches briefly with each written limit a tenth looser and tighter, so that the answer can say what it costs.
@@ -421,7 +427,7 @@ class SizingSearch {
       const bool has_other_answer = is_met(goal) && best(goal) != best(goal_);
       if (has_other_answer && designs_run_ < max_runs) slide_along_ranges(goal);
     }
-    complete(goal_);
+    update_best(goal_);
   }
 
   // Searches again with stricter limits, and returns the best design for them. Each limit that has failed the check
@@ -432,11 +438,13 @@ class SizingSearch {
     if (!on_new_seeds || !on_old_seeds) return std::nullopt;
     const Sample sample = sample_of(goal_, failed.design);
     for (std::size_t i = 0; i < goal_.requirements.size(); ++i) {
-      const bool fares_better_than_design = sample.constraints[i].ruling() > failed.ruling;
-      if (fares_better_than_design) continue;
+      // Keep the limit if its own ruling is better than that of the design, since it has not caused the failure.
+      const bool has_better_ruling = sample.constraints[i].ruling() > failed.ruling;
+      if (has_better_ruling) continue;
       const Requirement& requirement = goal_.requirements[i];
       const std::size_t criterion = i + 1;  // Criterion 0 is the objective.
       double slack = std::abs((*on_new_seeds)[criterion] - (*on_old_seeds)[criterion]);
+      // A requirement on useful work has no metric whose error could be added.
       if (!requirement.work) slack += errors * error_of_mean(failed.design, requirement.figure.metric);
       const double shift = requirement.is_upper_limit() ? -slack : slack;
       stricter = stricter.with_limit(i, requirement.condition.limit + shift);
@@ -465,11 +473,13 @@ class SizingSearch {
       return runs_->fill(goal_.layout, {&wanted, 1});
     };
     const auto propose = [&](const DesignCheck& failed) -> std::optional<std::size_t> {
+      // Lengthen the time limits if slower hardware has caused the failure. Otherwise tighten the goal.
       const bool has_slower_runs = !failed.slower.runs.empty();
       const bool fails_only_if_slower =
           has_slower_runs && ruling_on(sample_of(goal_, failed.design)) == Ruling::confirmed;
       if (fails_only_if_slower || failed.ruling == Ruling::no_margin) return with_longer_limits(points_[failed.index]);
-      return with_more_slack(stricter, failed, old_rules ? 1 : kErrorsOfSlack);
+      const double standard_errors = old_rules ? 1 : kErrorsOfSlack;
+      return with_more_slack(stricter, failed, standard_errors);
     };
     SearchRuns* const long_runs = varies_rounds(sweep_->axes()) ? nullptr : &runs_->search_runs();
     const DesignTools tools{
@@ -490,7 +500,7 @@ class SizingSearch {
     const std::optional<Criteria> criteria = criteria_of(goal_, result_.designs[*result_.chosen]);
     if (!criteria || !standing_of(goal_, criteria).meets()) return;
 
-    // As in the search of one field, a design is at a bound if the ends of the ranges stop it, and no condition does.
+    // The design is at a bound if it lies at an end of every range, and no condition keeps it from being better.
     const auto range_count = std::ranges::count_if(axes, &SearchAxis::is_range);
     const bool is_at_all_ends = range_count > 0 && std::ssize(result_.axes_at_end) == range_count;
     const bool is_at_bound = is_at_all_ends && std::ranges::none_of(trade_offs_of(goal_, result_), &TradeOff::binds);
@@ -505,7 +515,7 @@ class SizingSearch {
   DesignGuide guide_;
   std::vector<DesignPoint> points_;  // [designs]
   std::size_t designs_run_ = 0;
-  int rivals_left_ = 6;  // see measure_most_work()
+  int rivals_left_ = 6;  // so many more may get all seeds in give_seeds_to_most_work() for leading only the means
   SearchResult result_;
 };
 

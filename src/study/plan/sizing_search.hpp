@@ -10,6 +10,9 @@
 ///  3. It searches briefly with each limit a tenth looser and tighter.
 ///  4. The judge tests the best design. If that fails, the search steps back from the limit, or lengthens its time
 ///     limits.
+///
+/// The *criteria* of a design are its objective, followed by the figure of each requirement. Its *standing* orders it
+/// among the others, and the lower one is better.
 #pragma once
 
 #include "study/judge/design_check.hpp"
@@ -18,6 +21,7 @@
 namespace stakemine::study {
 
 /// The result is unfinished if `runs` lacks a run that the search needs.
+/// \param old_rules present for a journal from before 0.10.0, which is judged by the rules of its release.
 [[nodiscard]] SearchResult search_designs(const Sweep& sweep, const Goal& goal, DesignRuns& runs,
                                           const std::optional<JudgeRules>& old_rules);
 

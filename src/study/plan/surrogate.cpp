@@ -9,6 +9,7 @@
 namespace stakemine::study {
 namespace {
 
+// The median of the prior of each weight.
 constexpr double kUsualWeight = 0.3;
 constexpr double kMinVariance = 1e-12;
 
@@ -31,7 +32,7 @@ double Surrogate::correlation(const Position& first, const Position& second) con
     const double squared_gap = is_unordered_[i] ? 1 : gap * gap;
     squares += weights_[i] * squared_gap;
   }
-  const double distance = std::sqrt(5 * squares);
+  const double distance = std::sqrt(5 * squares);  // √5 · r in the kernel's formula
   return (1 + distance + distance * distance / 3) * std::exp(-distance);
 }
 
@@ -50,7 +51,8 @@ std::vector<double> Surrogate::whitened(const Position& position, std::size_t co
 void Surrogate::extend_factor() {
   const std::size_t next = factor_.size();
   std::vector<double> row = whitened(positions_[next], next);
-  // The earlier observations leave this share of the variance unexplained. Only rounding can take it below the noise.
+  // The diagonal is the root of the share of the variance that the earlier observations leave unexplained. Only
+  // rounding can take that share below the noise.
   const double unexplained = 1 + noise_ - dot_product(row, row);
   const double diagonal = std::sqrt(std::max(noise_, unexplained));
   const double prediction_error = values_[next] - mean_ - dot_product(row, residuals_);
@@ -94,8 +96,8 @@ void Surrogate::fit(std::vector<Position> positions, std::vector<double> values)
   mean_ = std::accumulate(values_.begin(), values_.end(), 0.0) / static_cast<double>(values_.size());
   double best_density = factorise();
 
-  // With many observations, keep the lengths until there are a quarter more. A few more hardly move the lengths, and
-  // trying others takes most of the time of a large search.
+  // Skip the tuning below if there are many observations, and their number has hardly grown since the last tuning. It
+  // would change little, and it takes most of the time of a large search.
   const bool has_grown_by_a_quarter = 4 * values_.size() >= 5 * tuned_with_;
   if (values_.size() > kFewObservations && !has_grown_by_a_quarter) return;
   tuned_with_ = values_.size();

@@ -46,8 +46,9 @@ experiment::ExperimentConfig Sweep::config_with(const std::vector<config::Overri
   for (const config::Override& change : of_axes) config::apply_override(document, change);
   const std::string folder = std::filesystem::path{config_.base.path}.parent_path();
 
-  // If the changes resize groups in a network with places, let the config's reader apply them. Only it adapts the
-  // counts of the places to a new number of miners.
+  // Read the changed document. There is one exception: the network has places (regions or nodes of a graph), and the
+  // changes resize a group of miners or validators. The reader must then apply the changes itself, because only so
+  // does it adapt the counts of the places.
   const config::Value* const network = document.find("network");
   const bool has_places =
       network != nullptr && (network->find("regions") != nullptr || network->find("nodes") != nullptr);
@@ -78,6 +79,7 @@ std::string Sweep::refusal_of(const std::vector<config::Override>& of_axes) cons
 }
 
 bool Sweep::skips(std::uint64_t cell) const {
+  // Only a sweep with a goal skips cells, and only if the document defines them, and no `make_cell_` does.
   if (!config_.has_goal() || make_cell_) return false;
   const std::string refusal = refusal_of(axis_changes(cell));
   return !refusal.empty();
@@ -105,6 +107,7 @@ void Sweep::add_goal_metrics() {
     if (std::ranges::any_of(config_.metrics, has_path)) return;
     MetricConfig& added = config_.metrics.emplace_back();
     added.field = path;
+    // Name the metric differently if an axis has its name.
     const bool is_name_of_axis = std::ranges::count(axes_, path, &config::Axis::name) > 0;
     if (is_name_of_axis) added.name = "summary/" + path;
   };
@@ -118,10 +121,10 @@ void Sweep::add_goal_metrics() {
   // Add the figures that show whether a design has done all its work.
   add_metric("lost_share");
   const experiment::ExperimentConfig valid = config(valid_cell_);
-  if (valid.privacy) add_metric("rounds");  // A budget may end a run early.
+  if (valid.privacy) add_metric("rounds");  // A privacy budget may end a run early.
   if (valid.stop_when) add_metric("stop_when/reached");
 
-  // Look at the fields that the axes change.
+  // Add the number of aggregators if some cell may have a tree. On the way, refuse an axis of seeds.
   bool may_have_tree = valid.exchange.is_tree();
   for (std::size_t i = 0; i < axes_.size(); ++i) {
     for (const config::Override& change : axes_[i].points.front().changes) {
@@ -132,6 +135,7 @@ void Sweep::add_goal_metrics() {
     }
   }
   if (may_have_tree) add_metric("tree/aggregators");
+  // Add the objective in flop, if it counts shards whose work may differ between the cells.
   const std::string_view flop_figure = objective_in_flop(*this);
   if (!flop_figure.empty()) add_metric(flop_figure);
 }
