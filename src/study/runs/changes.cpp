@@ -12,7 +12,7 @@ namespace stakemine::study {
 
 experiment::ExperimentConfig with_overrides(experiment::ExperimentConfig base,
                                             const std::vector<config::Override>& overrides) {
-  // Treat the share as a stated one, because the resolved text states it.
+  // Treat the aggregation's `byzantine_share` as stated by the user, because the resolved text of `base` has it.
   base.aggregation.share_is_assumed = false;
   return experiment::edit_config(base, overrides);
 }

@@ -10,7 +10,7 @@ namespace stakemine::study {
 [[nodiscard]] experiment::ExperimentConfig with_overrides(experiment::ExperimentConfig base,
                                                           const std::vector<config::Override>& overrides);
 
-/// Equal changes have equal texts.
+/// Returns " pointer=value" for each override. Equal changes have equal texts.
 [[nodiscard]] std::string text_of_changes(const std::vector<config::Override>& set);
 
 /// The nearest number with so many significant digits.

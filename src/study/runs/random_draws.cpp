@@ -18,7 +18,8 @@
 namespace stakemine::study {
 namespace {
 
-// The members of families that draw nothing themselves. The rules of allocation are judged separately.
+// The values of a config's "type" keys that are known to draw no random numbers themselves. Each names a member of a
+// family, such as a task or a network. The rules of allocation are judged separately.
 constexpr auto kMembersWithoutDraws = std::to_array<std::string_view>(
     {"synthetic",  "timing", "constant",      "zipf",           "by_stake",    "explicit", "csv",        "none",
      "honest",     "star",   "regions",       "graph",          "full_mesh",   "drawn",    "window",     "trace",
@@ -30,7 +31,8 @@ constexpr auto kMembersWithoutDraws = std::to_array<std::string_view>(
 // that may draw random numbers, a user's own rule, or Python code. A scatter of "by_stake" also counts as random.
 class RandomMemberFinder final : public config::JsonWriter {
  public:
-  explicit RandomMemberFinder(std::string_view allocation_rule) : allocation_rule_(allocation_rule) {}
+  /// \param ignored_type does not count for has_random_member().
+  explicit RandomMemberFinder(std::string_view ignored_type = "") : ignored_type_(ignored_type) {}
   [[nodiscard]] bool has_random_member() const { return has_random_member_; }
   [[nodiscard]] bool has_own_rule() const { return has_own_rule_; }
   [[nodiscard]] bool has_python() const { return has_python_; }
@@ -45,7 +47,7 @@ class RandomMemberFinder final : public config::JsonWriter {
   }
   void string(std::string_view name) override {
     if (name.ends_with(config::kPythonMark)) has_python_ = true;
-    if (!is_at_type_ || name == allocation_rule_) return;
+    if (!is_at_type_ || name == ignored_type_) return;
     const bool may_draw = std::ranges::count(kMembersWithoutDraws, name) == 0;
     if (may_draw) has_random_member_ = true;
   }
@@ -62,7 +64,7 @@ class RandomMemberFinder final : public config::JsonWriter {
   }
 
  private:
-  std::string_view allocation_rule_;
+  std::string_view ignored_type_;
   bool is_at_type_ = false;     // whether the last key was "type"
   bool is_at_scatter_ = false;  // whether it was "sigma"
   bool has_random_member_ = false;
@@ -104,10 +106,10 @@ std::uint64_t divided_shards(const experiment::ExperimentConfig& config) {
   return config.task.options_as<tasks::TimingTask::Options>()->shards.value_or(0);
 }
 
-// Whether each miner's quota is known to be a whole number of shards. A random rule of allocation then has nothing to
-// draw.
+// Whether each miner's quota, its exact share of the shards, is known to be a whole number. A random rule of allocation
+// then has nothing to draw.
 bool has_whole_quotas(const experiment::ExperimentConfig& config, double shards) {
-  // The quotas are known only if the weights are equal or the plain stakes, and never change.
+  // Give up unless the weights are equal or the plain stakes, and never change. Only then are the quotas known.
   const stake::AllocationConfig allocation = config.allocation_or_default();
   const bool by_stake = allocation.weighting.is<stake::StakeWeighting>();
   if (!by_stake && !allocation.weighting.is<stake::EqualWeighting>()) return false;
@@ -118,6 +120,7 @@ bool has_whole_quotas(const experiment::ExperimentConfig& config, double shards)
     if (!by_stake) return 1;
     const config::Quantity stake = group.stake.value_or(1.0);
     if (!stake.is_constant()) return NAN;  // No quota is then a whole number.
+    // An owner splits its stake among its identities, each of which is a miner.
     return stake.constant() / static_cast<double>(group.identities);
   };
   double total_weight = 0;
@@ -142,13 +145,13 @@ bool draws_unequal_shards(const experiment::ExperimentConfig& config) {
 }  // namespace
 
 bool has_own_rule(const experiment::ExperimentConfig& config) {
-  RandomMemberFinder members{""};
+  RandomMemberFinder members;
   experiment::write_config(config, members);
   return members.has_own_rule();
 }
 
 bool has_users_code(const experiment::ExperimentConfig& config) {
-  RandomMemberFinder members{""};
+  RandomMemberFinder members;
   experiment::write_config(config, members);
   return members.has_own_rule() || members.has_python() || tasks::runs_users_code(config.task);
 }
@@ -162,6 +165,7 @@ bool has_random_draws(const experiment::ExperimentConfig& config) {
   if (config.runtime.clock == experiment::Clock::wall) return true;
   if (config.privacy || !config.validators.empty()) return true;
   if (draws_faults(config.faults)) return true;
+  // A group has a `first_place` if it takes the rows of a file or list in a random order.
   const auto takes_random_rows = [](const experiment::MinerGroup& group) { return group.rows.first_place.has_value(); };
   if (std::ranges::any_of(config.miners, takes_random_rows)) return true;
 

@@ -25,6 +25,7 @@ double round_trip_between_regions_s(const experiment::ExperimentConfig& config) 
 }  // namespace
 
 double longest_round_trip_s(const experiment::ExperimentConfig& config, const experiment::MinerTable& miners) {
+  // Find the highest latency of a miner or a validator. Take that of a miner's whole path, if the table has it.
   const std::vector<double>& latencies_s = miners.path_latency_s.empty() ? miners.latency_s : miners.path_latency_s;
   double max_latency_s = 0;
   for (const double latency_s : latencies_s) max_latency_s = std::max(max_latency_s, latency_s);

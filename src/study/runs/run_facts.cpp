@@ -39,7 +39,7 @@ std::optional<std::uint64_t> unobserved_faults_in(std::span<const experiment::Ke
     if (is_unobserved) bits |= std::uint64_t{1} << std::min(fault_count, kLastBit);
     ++fault_count;
   }
-  if (fault_count == 0) return old_unobserved_faults(facts);
+  if (fault_count == 0) return old_unobserved_faults(facts);  // An older journal may use other names.
   return bits;
 }
 
@@ -50,14 +50,16 @@ std::vector<experiment::KeyFigure> facts_to_store(const Trial& trial, const expe
                                                   const network::FaultStrikes& strikes) {
   std::vector<experiment::KeyFigure> facts;
   const bool is_first_seed = trial.repetition == 0;
-  const bool is_quorum_a_count = config.protocol.quorum > 1.0;
+  const bool is_quorum_a_count = config.protocol.quorum > 1.0;  // Up to 1, it is a share.
   if (is_first_seed && is_quorum_a_count) facts.push_back({kQuorumFact, *config.protocol.quorum});
 
-  // Look for random draws only if an estimate needs the answer: has_random_draws() is as slow as writing the config.
+  // Store no more unless the config has random draws. Ask that only for the first seed or under faults, because
+  // has_random_draws() is as slow as writing the config.
   const std::vector<experiment::ChanceFault> faults = experiment::chance_faults_of(config, strikes);
   const bool is_answer_needed = is_first_seed || config.faults.any() || !faults.empty();
   if (!is_answer_needed || !has_random_draws(config)) return facts;
 
+  // Store that it has draws, how many assignments a fault could have struck, and which faults have struck.
   facts.push_back({kDrawsFact, 1});
   if (config.faults.any()) facts.push_back({kRiskFact, result.totals["participants"].sum.value()});
   for (const auto& [pointer, has_struck] : faults) facts.push_back({kStruckFact + pointer, has_struck ? 1.0 : 0.0});

@@ -10,8 +10,8 @@ namespace stakemine::study {
 
 /// Holds the properties of a run that decide its weight in an estimate, and the width of the interval.
 struct RunFacts {
-  double time_s = 1;               ///< all runs weigh the same if their journal lacks the time
-  double assignments_at_risk = 0;  ///< those that a random fault could have struck
+  double time_s = 1;               ///< of the run; 1 if the journal lacks it, so that all runs weigh the same
+  double assignments_at_risk = 0;  ///< the number of assignments that a random fault could have struck
   bool has_random_draws = false;   ///< known only for the first seed of a config
   /// A bit for each of experiment::chance_faults_of() that has not struck the run. Absent if that list is empty.
   std::optional<std::uint64_t> unobserved_faults{};
@@ -23,7 +23,7 @@ struct RunFacts {
                                                                 const experiment::RunResult& result,
                                                                 const network::FaultStrikes& strikes);
 
-/// Reads them. They lack the time, which facts_of() adds.
+/// Reads what facts_to_store() has returned. That lacks the time, which facts_of() adds.
 [[nodiscard]] RunFacts facts_in(std::span<const experiment::KeyFigure> stored_facts);
 /// Returns the value that has this name, if there is one.
 [[nodiscard]] std::optional<double> named_value(std::span<const experiment::KeyFigure> figures, std::string_view name);

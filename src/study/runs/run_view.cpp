@@ -18,17 +18,19 @@ constexpr double kMarkWithoutFlop = -0x1.776f726bp+40;
 constexpr std::size_t kValuesOfWork = 7;  // the five members, the number and the marker
 constexpr std::size_t kValuesOfFlop = 2;
 
-// Returns how many values precede those of append_work(). These are all if the record has no valid values of work.
+// Returns how many values precede those of append_work(); the number of all values if the record has no valid work.
 std::size_t values_before_work(std::span<const std::optional<double>> values) {
   if (values.empty()) return 0;
   const bool has_flop = values.back() == kWorkMark;
   const bool has_marker = has_flop || values.back() == kMarkWithoutFlop;
   if (!has_marker) return values.size();
 
+  // Step back over the values whose number is fixed.
   const std::size_t fixed_count = kValuesOfWork + (has_flop ? kValuesOfFlop : 0);
   if (values.size() < fixed_count) return values.size();
   const std::size_t regions_end = values.size() - fixed_count;
 
+  // Step back over the values of the regions. Their number stands before the marker.
   const double region_count = values[values.size() - 2].value_or(-1);
   const bool is_count_valid = region_count >= 0 && region_count <= static_cast<double>(regions_end);
   if (!is_count_valid) return values.size();
@@ -40,6 +42,7 @@ std::optional<RunWork> work_in(std::span<const std::optional<double>> values,
                                std::span<const experiment::KeyFigure> key_figures) {
   const auto stored = values.subspan(values_before_work(values));
   if (stored.empty()) return std::nullopt;
+  // Split the stored values into their three parts.
   const std::size_t flop_count = stored.back() == kWorkMark ? kValuesOfFlop : 0;
   const auto regional = stored.first(stored.size() - kValuesOfWork - flop_count);
   const auto flop = stored.subspan(regional.size(), flop_count);
@@ -109,6 +112,7 @@ RunView RecordLayout::view(const TrialRecord& record, std::uint64_t seed) const 
       run.judgement = judgement_of_sweep_run(record.values, metrics_->size());
       break;
     case Kind::sizing:
+      // Take the outcome off the end, so that the work comes last.
       if (run.values.empty()) break;
       run.judgement.outcome = stored_outcome(run.values.back());
       run.values.pop_back();
@@ -125,6 +129,7 @@ RunView RecordLayout::view(const TrialRecord& record, std::uint64_t seed) const 
 }
 
 RunView RecordLayout::view(const PlanRun& run, std::uint64_t seed) const {
+  const std::vector<experiment::KeyFigure>& figures_of_record = run.facts;  // PlanRun's name for TrialRecord::figures
   RunView decoded{.seed = seed,
                   .failure = run.failure,
                   .metrics = metrics_,
@@ -132,27 +137,28 @@ RunView RecordLayout::view(const PlanRun& run, std::uint64_t seed) const {
                   .judgement = {.outcome = run.outcome, .lost_share = run.lost_share},
                   .work = work_in(run.further_figures, run.key_figures),
                   .key_figures = run.key_figures,
-                  .figures = run.facts,
+                  .figures = figures_of_record,
                   .notes = run.notes};
   decoded.facts = facts_with_time(decoded, decoded.work);
 
-  // Drop the work and put the first figure in front. That leaves the figures of the conditions, and then the ending.
-  StoredValues& values = decoded.values;
+  // Drop the work from the end, and put the first metric in front. That leaves the study's metrics and the ending.
+  StoredValues& values = decoded.values;  // the other metrics, the ending, the work
   values.resize(values_before_work(values));
   values.insert(values.begin(), run.figure);
 
-  // Read the values of append_ending(). Older journals lack some of them.
+  // Read the ending, which follows the study's metrics.
   constexpr std::size_t kAddedMetrics = 2;  // kStopFigure and "lost_share"
   constexpr std::size_t kValuesOfEnding = 3;
-  const std::size_t conditions = metrics_->size() - kAddedMetrics;
-  values.resize(conditions + kValuesOfEnding);
-  const bool misses_stop = values[conditions] == 1.0;
-  decoded.rounds_if_cut_off = values[conditions + 1].value_or(0);
-  decoded.has_stop = values[conditions + 2] == 1.0;
+  const std::size_t ending_begin = metrics_->size() - kAddedMetrics;
+  values.resize(ending_begin + kValuesOfEnding);  // Older journals lack some of its values.
+  const bool misses_stop = values[ending_begin] == 1.0;
+  decoded.rounds_if_cut_off = values[ending_begin + 1].value_or(0);
+  decoded.has_stop = values[ending_begin + 2] == 1.0;
 
   // Replace the ending by the two added metrics.
-  values.resize(conditions);
-  values.insert(values.end(), {misses_stop ? 0.0 : 1.0, run.lost_share});
+  const double stop_reached = misses_stop ? 0.0 : 1.0;
+  values.resize(ending_begin);
+  values.insert(values.end(), {stop_reached, run.lost_share});
   return decoded;
 }
 
@@ -163,7 +169,7 @@ RunFacts facts_of(const TrialRecord& record) {
 PlanRun plan_run_of(const TrialRecord& record) {
   enum PlanValue : std::uint8_t { kPlanFigure, kPlanOutcome, kPlanLostShare, kPlanValues };
   std::vector<std::optional<double>> values = record.values;
-  values.resize(std::max<std::size_t>(kPlanValues, values.size()));
+  values.resize(std::max<std::size_t>(kPlanValues, values.size()));  // Pad a short record with absent values.
   return {.figure = values[kPlanFigure],
           .failure = record.failure,
           .outcome = stored_outcome(values[kPlanOutcome]),
@@ -177,7 +183,7 @@ PlanRun plan_run_of(const TrialRecord& record) {
 StoredJudgement judgement_of_sweep_run(const StoredValues& values, std::size_t metrics) {
   constexpr std::size_t kValuesOfJudgement = 4;
   if (values.size() < metrics + kValuesOfJudgement) {
-    // Infer the outcome from the first metric, because the first two releases stored only the metrics.
+    // The record has no judgement, as in the first two releases. Count the run as diverged if its first metric is NaN.
     const bool has_diverged = !values.empty() && std::isnan(values.front().value_or(0));
     return {has_diverged ? experiment::Outcome::diverged : experiment::Outcome::completed};
   }
@@ -185,7 +191,7 @@ StoredJudgement judgement_of_sweep_run(const StoredValues& values, std::size_t m
                             .measure = stored_measure(values[metrics + 1]),
                             .value = values[metrics + 2],
                             .guess_accuracy = values[metrics + 3]};
-  // The lost share and then the subjects may follow, up to the values of the work.
+  // Read the lost share and then the subjects, if any values lie between the four above and the work.
   const auto further = values.begin() + static_cast<std::ptrdiff_t>(metrics + kValuesOfJudgement);
   const auto end = values.begin() + static_cast<std::ptrdiff_t>(values_before_work(values));
   if (further < end) {
@@ -197,6 +203,7 @@ StoredJudgement judgement_of_sweep_run(const StoredValues& values, std::size_t m
 
 void append_work(const experiment::RunResult& result, std::span<const std::string> figures, StoredValues& values) {
   const experiment::Summary& summary = result.summary;
+  // If the run has regions, begin with a value for each figure: the lost share of the region that it is about.
   const std::size_t region_values = summary.regions.empty() ? 0 : figures.size();
   for (const std::string& path : figures.first(region_values)) values.push_back(lost_in_region_of(path, summary));
   const RunWork work = work_of(summary);

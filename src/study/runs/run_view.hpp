@@ -56,9 +56,10 @@ struct RunView {
   [[nodiscard]] bool is_decided_by_start() const { return work && work->is_decided_by_start; }
 };
 
+/// Knows the metrics of a study and the order of the values in its records, and decodes a record into a RunView.
 class RecordLayout {
  public:
-  /// The comments list the values of a record.
+  /// The comments list the values of a record. The ending is from append_ending(), and the work from append_work().
   enum class Kind : std::uint8_t {
     sweep,   ///< the metrics, the judgement, the work
     sizing,  ///< the metrics, the work, the outcome
@@ -68,14 +69,14 @@ class RecordLayout {
   using TraitsOf = experiment::FigureTraits (*)(std::string_view path);
 
   RecordLayout() = default;
-  /// \param paths of the metrics. A plan also gets kStopFigure and "lost_share".
+  /// \param paths of the study's metrics. For a plan, the layout adds kStopFigure and "lost_share" behind them.
   RecordLayout(Kind kind, std::vector<std::string> paths, TraitsOf traits = experiment::traits_of);
 
   [[nodiscard]] const std::vector<StoredMetric>& metrics() const { return *metrics_; }
   /// The index of the first metric with this path; the number of metrics if there is none.
   [[nodiscard]] std::size_t index_of(std::string_view path) const;
   [[nodiscard]] RunView view(const TrialRecord& record, std::uint64_t seed = 0) const;
-  /// Requires Kind::plan.
+  /// Requires Kind::plan. A PlanRun has members for the first three values; `further_figures` holds the rest.
   [[nodiscard]] RunView view(const PlanRun& run, std::uint64_t seed) const;
 
  private:
@@ -88,11 +89,12 @@ class RecordLayout {
 [[nodiscard]] PlanRun plan_run_of(const TrialRecord& record);
 [[nodiscard]] StoredJudgement judgement_of_sweep_run(const StoredValues& values, std::size_t metrics);
 
-/// \param figures the paths in summary.json of what the study measures.
+/// Appends the RunWork of a run. \param figures the paths in summary.json of what the study measures.
 void append_work(const experiment::RunResult& result, std::span<const std::string> figures, StoredValues& values);
-/// Appends how the run of a plan has ended. A run that stops early may be short and cheap without reaching its aim.
+/// Appends how the run of a plan has ended: whether it has missed its "stop_when", RunView::rounds_if_cut_off, and
+/// RunView::has_stop. A run that stops early may be short and cheap without reaching its aim.
 void append_ending(const experiment::Summary& run, StoredValues& values);
-/// Adds the outcome to the other values of a run of either kind of plan.
+/// Inserts the outcome where this Kind stores it, and for Kind::plan the lost share too. \param kind plan or sizing.
 [[nodiscard]] StoredValues with_outcome(RecordLayout::Kind kind, const experiment::Summary& run, StoredValues values);
 
 }  // namespace stakemine::study

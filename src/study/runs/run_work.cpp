@@ -19,7 +19,7 @@ bool waits_for_shared_link(const experiment::Summary& summary) {
   return std::ranges::any_of(summary.waits->causes, is_notable_link_wait);
 }
 
-// The mean time of all rounds, divided by that of the second half.
+// Returns the mean time of all rounds, divided by that of the second half; 1 if there is no second half to measure.
 double slowdown_by_first_half(const std::vector<experiment::RoundRecord>& rounds) {
   if (rounds.size() < 2) return 1;
   const experiment::RoundRecord& middle = rounds[rounds.size() / 2 - 1];
@@ -35,17 +35,20 @@ double slowdown_by_first_half(const std::vector<experiment::RoundRecord>& rounds
 // A warm-up is notable if it raises the mean time of a round by more than this factor.
 constexpr double kNotableWarmUpSlowdown = 1.05;
 
-// Whether an asynchronous run is too short for its miners to have enough turns.
+// Whether an asynchronous run is too short for its miners to have enough turns. In a turn, a miner makes one update.
 bool has_too_few_asynchronous_turns(const experiment::RunResult& result, const protocol::MetricTotal& staleness) {
-  // Require ten turns. Each miner ends the run with about half a turn that does not count, which is 5 % of ten.
+  // Require ten turns, or more while the run still gets faster on a shared link. Each miner ends the run with about
+  // half a turn that does not count, which is 5 % of ten.
   constexpr double kMinTurns = 10;
   const bool is_getting_faster =
       waits_for_shared_link(result.summary) && slowdown_by_first_half(result.rounds) > kNotableWarmUpSlowdown;
   const double needed_turns = is_getting_faster ? kTurnsOnSharedLink : kMinTurns;
 
-  // Convert the turns to rounds by the mean staleness. A turn lasts as many rounds as its update is stale.
+  // Multiply the turns by the mean staleness to get rounds. A turn lasts as many rounds as its update is stale.
   const auto rounds = static_cast<double>(staleness.rounds);
   const double needed_rounds = needed_turns * staleness.sum.value() / rounds;
+
+  // Also require two updates for each miner, on average.
   const bool has_few_updates = result.totals["results"].count() < 2 * result.summary.miners;
   return has_few_updates || rounds < needed_rounds;
 }
@@ -59,6 +62,7 @@ bool has_dominant_first_round(const experiment::RunResult& result) {
   const double first_s = first["duration_s"].value_or(0);
   const double first_bytes = first["bytes"].value_or(0);
 
+  // Compare the mean time of all rounds with that of the later ones.
   const double all_s = result.totals["duration_s"].sum.value();
   const auto count = static_cast<double>(result.rounds.size());
   const double notable_mean_s = kNotableWarmUpSlowdown * (all_s - first_s) / (count - 1);
@@ -103,7 +107,7 @@ std::string region_of_figure(const std::string& path) {
 
 std::optional<double> lost_in_region_of(const std::string& path, const experiment::Summary& summary) {
   if (region_of_figure(path).empty()) return std::nullopt;
-  // The path names the region by its index, or else by its name.
+  // Look for the region that follows "regions/" in the path: first as an index, and then as a name.
   const std::string name = config::pointer_tokens("/" + path).at(1);
   for (std::size_t i = 0; i < summary.regions.size(); ++i)
     if (name == std::to_string(i)) return summary.regions[i].lost_share;

@@ -13,7 +13,7 @@ inline constexpr double kNotableLinkWait = 0.05, kTurnsOnSharedLink = 100;
 
 /// Counts the assigned and the useful work of a run. A journal stores these numbers after the run's other values.
 struct RunWork {
-  double useful = 0, assigned = 0, rounds = 0, lost_share = 0;
+  double useful = 0, assigned = 0, rounds = 0, lost_share = 0;  ///< the first two count shards
   bool is_decided_by_start = false;
   /// [figures] or empty: the lost share of the region that each figure is about.
   std::vector<std::optional<double>> lost_in_region{};
@@ -34,7 +34,7 @@ struct RunWork {
 
 /// Such as "regions/asia"; empty if the figure is about no region.
 [[nodiscard]] std::string region_of_figure(const std::string& path);
-/// The lost share of that region.
+/// Returns the lost share of the region that this figure is about; absent if the summary has no such region.
 [[nodiscard]] std::optional<double> lost_in_region_of(const std::string& path, const experiment::Summary& summary);
 
 }  // namespace stakemine::study

@@ -23,14 +23,14 @@ enum ProbeValue : std::size_t {
   kProbeTime,
   kProbeWork,
   kProbeDecisions,
-  kProbeLoss,  // The journals of 0.3.0 and 0.4.0 end before this one.
-  kProbeRound,
+  kProbeLostShare,  // The journals of 0.3.0 and 0.4.0 end before this one.
+  kProbeRoundTime,
   kProbeCost,
   kProbeMeasure,
   kProbeQuality,
-  kProbeStart,
-  kProbeUseful,
-  kProbeRate,
+  kProbeDecidedByStart,
+  kProbeCommittedShare,  // the useful shards, as a share of those that were not lost
+  kProbeUsefulRate,
   kProbePayMoved,
   kProbeUntimed,
   kProbeRounds,  // The journals of 0.6.0 end before this one.
@@ -60,7 +60,7 @@ void set_probe_target_values(const experiment::RunResult& result, const ScaleStu
   if (const std::optional<double> accuracy = study.options().target_accuracy) {
     values[kProbeTargetFigure] = summary.test_accuracy;
     const protocol::AccuracyRecord* const reached = result.totals.first_with_accuracy(*accuracy);
-    if (reached == nullptr) return;
+    if (reached == nullptr) return;  // The run has missed the target.
     values[kProbeTargetTime] = reached->virtual_time_s;
     for (const experiment::RoundRecord& round : result.rounds) {
       const bool ends_at_that_time = round["virtual_time_s"] == reached->virtual_time_s;
@@ -79,7 +79,7 @@ void set_probe_wait_values(const experiment::WaitReport& waits, double rounds,
   values[kProbeRetries] = waits.retry_s / rounds;
   values[kProbeFetch] = waits.fetch_s / rounds;
   values[kProbeExchange] = waits.exchange_s / rounds;
-  // The rest follow each other in the order of kProbeWaitColumns.
+  // Fill the values of kProbeWaitColumns in their order: first `times_s`, and then the last two columns.
   std::size_t index = kProbeWaits;
   for (const double time_s : waits.times_s) {
     values[index] = time_s / rounds;
@@ -117,7 +117,7 @@ std::map<std::string_view, std::size_t> indices_of_scale_columns() {
                                                   {"virtual_time_s", kProbeTime},
                                                   {"time_to_target_s", kProbeTargetTime},
                                                   {"rounds_to_target", kProbeTargetRounds},
-                                                  {"lost_share", kProbeLoss},
+                                                  {"lost_share", kProbeLostShare},
                                                   {"useful_shards", kProbeUsefulShards},
                                                   {"useful_flop", kProbeUsefulFlop},
                                                   {"parallel_efficiency", kProbeEfficiency},
@@ -148,13 +148,14 @@ std::optional<Probe> probe_of(const TrialRecord& record) {
   const auto value = [&](std::size_t index) { return values[index].value_or(0); };
   const auto measure = [&](ScaleMeasure name) { return values[static_cast<std::size_t>(name)]; };
 
-  // Reduce the work to its committed share if the record lacks the rounds, as those of 0.6.0 and earlier do.
-  const double committed_share = values[kProbeUseful].value_or(1);
-  const double useful_work = value(kProbeWork) * (values[kProbeRounds] ? 1 : committed_share);
+  // Find the useful work. Records up to 0.6.0, which lack the rounds, also count work that was not committed.
+  const bool stores_useful_work = values[kProbeRounds].has_value();
+  const double committed_share = values[kProbeCommittedShare].value_or(1);
+  const double useful_work = value(kProbeWork) * (stores_useful_work ? 1 : committed_share);
 
   // The loss is the missing share, plus the part of the rest that no rating has covered.
   const std::optional<double> lost_work_share = named_value(record.key_figures, "lost_work_share");
-  const double missing_share = std::max(value(kProbeLoss), lost_work_share.value_or(0));
+  const double missing_share = std::max(value(kProbeLostShare), lost_work_share.value_or(0));
   const double missed_ratings = named_value(record.key_figures, experiment::kMissedRatingsPath).value_or(0);
   const double unrated_share = (1 - missing_share) * missed_ratings;
   const double loss = missed_ratings == 1 ? 1 : missing_share + unrated_share;
@@ -168,15 +169,15 @@ std::optional<Probe> probe_of(const TrialRecord& record) {
                .speed_up = measure(ScaleMeasure::speed_up),
                .work = useful_work,
                .decisions = value(kProbeDecisions),
-               .lost_share = value(kProbeLoss),
+               .lost_share = value(kProbeLostShare),
                .loss = loss,
-               .round_s = values[kProbeRound],
+               .round_s = values[kProbeRoundTime],
                .cost = values[kProbeCost],
                .measure = stored_measure(value(kProbeMeasure)),
                .quality = values[kProbeQuality],
-               .is_decided_by_start = values[kProbeStart] == 1.0,
+               .is_decided_by_start = values[kProbeDecidedByStart] == 1.0,
                .useful_share = (1 - loss) * committed_share,
-               .useful_rate = values[kProbeRate],
+               .useful_rate = values[kProbeUsefulRate],
                .shards = measure(ScaleMeasure::shards).value_or(0),
                .messages = measure(ScaleMeasure::messages).value_or(0),
                .pay_moved = values[kProbePayMoved],
@@ -232,16 +233,16 @@ void append_probe_values(const experiment::ExperimentConfig& config, const exper
   values[kProbeTime] = summary.virtual_time_s;
   values[kProbeWork] = flop_or_shards / rounds;
   values[kProbeDecisions] = count_probe_decisions(summary);
-  values[kProbeLoss] = experiment::lost_share(summary);
-  values[kProbeRound] = experiment::round_s(summary);
+  values[kProbeLostShare] = experiment::lost_share(summary);
+  values[kProbeRoundTime] = experiment::round_s(summary);
   if (study.options().cost) values[kProbeCost] = study.options().cost(summary);
   values[kProbeMeasure] = static_cast<int>(judgement.measure);
   values[kProbeQuality] = judgement.value;
-  values[kProbeStart] = is_decided_by_start(result) ? 1 : 0;
+  values[kProbeDecidedByStart] = is_decided_by_start(result) ? 1 : 0;
   values[kProbePayMoved] = experiment::moved_from_stake(result.miners, result.miners.reward);
   values[kProbeUntimed] = experiment::has_untimed_messages(summary) ? 1 : 0;
-  if (kept_shards > 0) values[kProbeUseful] = work.useful / kept_shards;
-  if (summary.virtual_time_s > 0) values[kProbeRate] = work.useful / summary.virtual_time_s;
+  if (kept_shards > 0) values[kProbeCommittedShare] = work.useful / kept_shards;
+  if (summary.virtual_time_s > 0) values[kProbeUsefulRate] = work.useful / summary.virtual_time_s;
   values[kProbeRounds] = rounds;
   values[kProbeUsefulShards] = work.useful;
   values[kProbeUsefulFlop] = work.useful_flop;
@@ -256,7 +257,8 @@ void append_probe_values(const experiment::ExperimentConfig& config, const exper
 }
 
 bool has_probe_values(const TrialRecord& record) {
-  return record.values.size() >= kProbeLoss;
+  constexpr std::size_t kValuesOfOldestJournals = kProbeLostShare;
+  return record.values.size() >= kValuesOfOldestJournals;
 }
 
 }  // namespace stakemine::study

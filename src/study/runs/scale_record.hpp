@@ -62,7 +62,8 @@ struct Probe {
   [[nodiscard]] double wait_s(std::string_view column) const;
 };
 
-/// The quality of the model by whose time the study ranks, as a condition on a column of rounds.csv.
+/// Returns the study's *target*: a quality of the model, as a condition on a column of rounds.csv. The study ranks by
+/// the time to reach it. Absent if it has none.
 [[nodiscard]] std::optional<config::Condition> target_of(const ScaleStudy& study);
 
 /// The values that a trial stores for the search, behind those of ScaleMeasure.

@@ -62,7 +62,7 @@ SearchRuns::SearchRuns(Simulator simulator) : simulator_(std::move(simulator)) {
 }
 
 bool SearchRuns::prepare(std::span<const RunRequest> requests, std::vector<CellEstimate> estimates) {
-  // List the runs that the search needs now. Those that were made ahead enter the journal at this point.
+  // List the runs that are not speculative. If one of them was made ahead, move its record into the journal.
   std::vector<std::uint64_t> needed;
   for (const RunRequest& request : requests) {
     if (request.is_ahead) continue;
@@ -75,7 +75,8 @@ bool SearchRuns::prepare(std::span<const RunRequest> requests, std::vector<CellE
   const auto has_record = [this](std::uint64_t number) { return records_.contains(number); };
   const auto has_all = [&] { return std::ranges::all_of(needed, has_record); };
   if (has_all()) return true;
-  if (is_stopped_ || simulator_.journal == nullptr) return false;
+  const bool only_looks_up = simulator_.journal == nullptr;
+  if (is_stopped_ || only_looks_up) return false;
 
   // Make the missing runs, and then wait for those that other parts of the search have begun.
   bool is_complete = simulate(requests, std::move(estimates));
@@ -85,6 +86,7 @@ bool SearchRuns::prepare(std::span<const RunRequest> requests, std::vector<CellE
 }
 
 bool SearchRuns::simulate(std::span<const RunRequest> requests, std::vector<CellEstimate> estimates) {
+  // List the runs that have neither a record nor begun, as the trials of a Batch.
   std::vector<Trial> missing;
   std::vector<std::uint64_t> numbers;  // [missing]
   for (std::size_t cell = 0; cell < requests.size(); ++cell) {
@@ -101,17 +103,18 @@ bool SearchRuns::simulate(std::span<const RunRequest> requests, std::vector<Cell
   Batch batch{*this, requests, std::move(missing)};
   StudyOptions options = simulator_.options;
   options.observer = &batch;
-  options.part = {};
+  options.part = {};  // Run all trials, and not only a part of them.
   if (std::ranges::all_of(requests, &RunRequest::may_fail)) options.failures = StudyOptions::Failures::record;
 
   if (estimates.empty()) {
-    // Estimate the cells only if their runs may take place at the same time.
+    // The caller has no estimates. Make them only if several runs may take place at the same time.
     const bool may_overlap = has_shared_queue() || (numbers.size() > 1 && has_parallel_runs(options));
     estimates = may_overlap ? estimate_cells(batch) : std::vector<CellEstimate>(requests.size());
     // Let each run count as one second. A short estimate would cause a warm-up run, which only timed runs need.
     for (CellEstimate& estimate : estimates) estimate.seconds = 1;
   }
-  return run_search_step(batch, estimates, options, data_, {numbers, simulator_.estimates_tcp});
+  return run_search_step(batch, estimates, options, data_,
+                         {.numbers = numbers, .estimates_tcp = simulator_.estimates_tcp});
 }
 
 void SearchRuns::check(std::span<const RunRequest> requests, config::InputFiles& inputs) {

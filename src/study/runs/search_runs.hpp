@@ -22,12 +22,13 @@ struct RunRequest {
   };
   std::function<experiment::ExperimentConfig()> config;  ///< is called from several threads at once
   std::vector<Run> runs{};
-  /// Whether the runs are speculative, and only fill free threads. They enter the journal when the search asks for
-  /// them, so that no journal depends on the number of threads.
+  /// Whether the runs are speculative (*made ahead*) to fill free threads. They enter the journal when the search asks
+  /// for them, so that no journal depends on the number of threads.
   bool is_ahead = false;
   bool may_fail = false;  ///< an error is recorded, even if StudyOptions::failures would let it end the study
 };
 
+/// Finds the record of a run by its number. Several parts of a search (batch/together.hpp) may ask for runs in turn.
 class SearchRuns {
  public:
   struct Simulator {
@@ -55,13 +56,13 @@ class SearchRuns {
   [[nodiscard]] const TrialRecord* find(std::uint64_t number) const;
   /// Lets a record that the journal has under another number stand for this run.
   void alias(std::uint64_t number, const TrialRecord& record) { records_[number] = record; }
-  /// Adds a record to the journal. \param share of the present batch.
+  /// Adds a record to the journal, and tells the observer. \param share the finished share of the present batch.
   void store(const TrialRecord& record, const Trial& trial, double share = 0);
 
  private:
   class Batch;
 
-  /// Makes the runs that no part of the search (batch/together.hpp) has begun. Returns false if it is interrupted.
+  /// Makes the runs that no part of the search has begun. Returns false if it is interrupted.
   bool simulate(std::span<const RunRequest> requests, std::vector<CellEstimate> estimates);
 
   Simulator simulator_;
