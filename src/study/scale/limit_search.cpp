@@ -36,7 +36,7 @@ bool can_be_advised(const SizeLimits& size) {
   return size.outcome && size.outcome != experiment::Outcome::diverged;
 }
 
-// Returns the gain without a limit; 0 unless its interval, if it has one, lies above 1.
+// Returns the speed-up that the removal of a limit brings; 0 if its interval reaches down to 1.
 double significant_gain(const LimitGain& limit) {
   const SpeedFactor& factor = limit.factor;
   const bool may_be_chance = factor.interval && factor.interval->low <= 1;
@@ -54,7 +54,8 @@ void add_new_remedies(const std::vector<Remedy>& remedies, SizeLimits& size) {
   }
 }
 
-// Gives a size its means with the decision's settings, or else with those of the line with more hardware.
+// Copies the round time and the speed-up of this size from a line of the answer: from `own`, which keeps the user's
+// machines, or else from the line with more hardware.
 void add_advised_means(const Decision& decision, SizeLimits& size) {
   const bool has_decided_curve = decision.own && !decision.own->curve.empty();
   const std::optional<DecisionLine>& line = has_decided_curve ? decision.own : decision.hardware;
@@ -65,7 +66,7 @@ void add_advised_means(const Decision& decision, SizeLimits& size) {
   if (point->speed_up > 0) size.advised_speed_up = point->speed_up;
 }
 
-// Adds the diagnosis of the main size to that size and to the decision. The size must already have its remedies.
+// Stores all of an advice but its remedies, in its size and in the decision. The size must already have its remedies.
 void add_diagnosis_of_size(SizeAdvice advice, SizeLimits& size, Decision& decision) {
   size.only_faster_miners_help = advice.only_faster_miners_help && size.remedies.empty();
   for (const LimitGain& gain : advice.gains) {
@@ -89,9 +90,13 @@ class StudySearch {
   }
 
   LimitSearch run() && {
+    // Describe the sizes as written, and check that small networks (miniatures) can stand in for the large ones.
     for (SizeLimits& size : search_.sizes) describe(size);
     probes_.check_miniature();
+
+    // Seek the advice and make the longer runs side by side.
     together({[this] { advise(); }, [this] { check_curve(); }});
+
     const bool is_complete = probes_.missing() == 0;
     for (SizeLimits& size : search_.sizes) size.is_complete = is_complete;
     if (!is_complete && !search_.decided) search_.best_so_far = probes_.progress().best();
@@ -99,6 +104,7 @@ class StudySearch {
   }
 
  private:
+  // Copies the figures of the study's own run of this size, unless that has failed or is missing.
   void describe(SizeLimits& size) {
     const std::optional<Probe> base = probes_.of_curve(size.nodes);
     if (!base) return;
@@ -108,11 +114,13 @@ class StudySearch {
     size.has_untimed_messages = base->has_untimed_messages;
   }
 
+  // Gives the sizes their longer runs, which show whether the short runs of the study mislead.
   void check_curve() {
     auto long_runs = repeat_sizes(study_, probes_);
     for (SizeLimits& size : search_.sizes) size.long_run = long_runs[size.nodes];
   }
 
+  // Decides on the best design, and gives each size its remedies and its limits.
   void advise() {
     if (!study_.options().seeks_advice) return;
     // Only measure the limits if no size can be advised.
@@ -132,11 +140,14 @@ class StudySearch {
     const bool is_target_reached = reaching != search_.sizes.end();
     SizeLimits& main = is_target_reached ? *reaching : *largest;
 
-    // Let the progress show the best size as written, until the search finds a better design.
     Evaluator evaluator{study_, probes_, main.nodes};
     Designs designs{evaluator, limiting_fields(evaluator)};
     if (!evaluator.scorer().has_target()) {
-      for (const std::uint64_t nodes : study_.sizes()) designs.offer({nodes}, evaluator.on_curve(nodes, {}));
+      // Offer each size as written to the progress display, which shows the best design so far.
+      for (const std::uint64_t nodes : study_.sizes()) {
+        const ScaleDesign as_written{.nodes = nodes};
+        designs.offer(as_written, evaluator.on_curve(nodes, {}));
+      }
     }
 
     // Decide, advise the main size, and measure the limits side by side.
@@ -147,11 +158,13 @@ class StudySearch {
         [&] { advice = advise_size(designs, main.nodes); },
         [&] { diagnose(evaluator); },
     });
+
+    // Note in the decision what could not be simulated.
     designs.name_untried(found.decision);
     found.decision.runs_without_memory = probes_.runs_without_memory();
     found.decision.failed_runs = probes_.failed_runs();
 
-    // Give each size its remedies. If any size reaches the target, drop those that only miss it sooner.
+    // Give each size its remedies. If any size reaches the target, drop the remedies that reach it under no seed.
     const auto misses_target = [](const Remedy& remedy) { return remedy.check->reached == 0; };
     for (SizeLimits& size : search_.sizes) {
       add_new_remedies(found.remedies[size.nodes], size);
@@ -159,7 +172,8 @@ class StudySearch {
       if (is_target_reached) std::erase_if(size.remedies, misses_target);
     }
     add_diagnosis_of_size(std::move(advice), main, found.decision);
-    if (probes_.missing() == 0) conclude(std::move(found));
+    const bool has_all_runs = probes_.missing() == 0;
+    if (has_all_runs) conclude(std::move(found));
   }
 
   // Measures the limits of the largest size, and the effect of noise on each size.
@@ -207,12 +221,13 @@ bool is_source_of_mismatch(std::string_view limit) {
 }
 
 const LimitGain* bottleneck_of(std::span<const LimitGain> limits) {
+  // Load imbalance has two parts: a mismatch between shares and speeds, and the rounding of shares to whole shards.
   const auto mismatch = std::ranges::find(limits, kMismatchLimit, &LimitGain::limit);
   const auto rounding = std::ranges::find(limits, kRoundingLimit, &LimitGain::limit);
   const auto stragglers = std::ranges::find(limits, kStragglerLimit, &LimitGain::limit);
 
-  // Ignore the limits of stake and speed if the rounding gains as much as the mismatch. Stakes and speeds then cancel
-  // each other, and equal ones help only because their shares are rounded less.
+  // Find the limit with the largest gain. Ignore stake and speed if the rounding gains as much as the mismatch: they
+  // then cancel each other, and equal ones help only because their shares are rounded less.
   const bool has_both_parts = mismatch != limits.end() && rounding != limits.end();
   const bool blames_rounding =
       has_both_parts && significant_gain(*rounding) >= std::max(kLeastGain, significant_gain(*mismatch));
@@ -239,6 +254,7 @@ std::vector<SizedRemedy> ranked_remedies(const LimitSearch& search) {
   std::vector<SizedRemedy> all;
   for (const SizeLimits& size : search.sizes)
     for (const Remedy& remedy : size.remedies) all.push_back({size.nodes, &remedy});
+  // Sort them by their time to the target. Those without such a time come last, and keep their order.
   const auto time_to_target_s = [](const SizedRemedy& entry) -> double {
     const std::optional<AdviceCheck>& check = entry.remedy->check;
     return check ? check->time_to_target_s.value_or(INFINITY) : INFINITY;
@@ -246,7 +262,7 @@ std::vector<SizedRemedy> ranked_remedies(const LimitSearch& search) {
   std::ranges::stable_sort(all, {}, time_to_target_s);
   if (search.decision == nullptr) return all;
 
-  // Move the remedy of each line of the answer to the front. The decision itself is moved last, and thus comes first.
+  // Move the remedy of each line of the answer to the front. The main line, `own`, moves last and so comes first.
   const Decision& decision = *search.decision;
   for (const std::optional<DecisionLine>* const optional_line :
        {&decision.trade_off, &decision.hardware, &decision.own}) {
@@ -280,7 +296,7 @@ LimitSearch search_limits(const ScaleStudy& study, Journal& journal, const Study
 
 LimitSearch search_with_progress(const ScaleStudy& study, Journal& journal, const StudyOptions& options,
                                  const SearchProgress::Observer& observer) {
-  if (study.base().runtime.clock == experiment::Clock::wall) return {};
+  if (study.base().runtime.clock == experiment::Clock::wall) return {};  // The search needs virtual time.
   // Fix the memory limit first. The free memory must be measured before any run takes a part of it.
   StudyOptions with_memory_limit = options;
   with_memory_limit.memory_limit_bytes = options.memory_limit_bytes.value_or(usable_memory_bytes());
@@ -292,7 +308,8 @@ LimitSearch search_with_progress(const ScaleStudy& study, Journal& journal, cons
     const BatchLimits limits{batch_threads(options.threads), *with_memory_limit.memory_limit_bytes, options.stop};
     with_one_queue(limits, run_search);
   } else {
-    // With one thread, make the runs on the caller's thread. A user's code must never run there.
+    // With one thread, dedicate the caller's thread to the runs, which spares each a new thread. Do not if they call a
+    // user's code, which must never run on the caller's thread.
     std::optional<engine::DedicatedThread> for_runs;
     const bool has_one_thread = batch_threads(options.threads) == 1;
     if (has_one_thread && !has_users_code(study.base())) for_runs.emplace();
@@ -304,7 +321,7 @@ LimitSearch search_with_progress(const ScaleStudy& study, Journal& journal, cons
 
 LimitSearch found_limits(const ScaleStudy& study, std::span<const TrialRecord> records) {
   if (!has_limit_search(records) || study.base().runtime.clock == experiment::Clock::wall) return {};
-  return StudySearch{study, records, nullptr}.run();
+  return StudySearch{study, records, /*simulator=*/nullptr}.run();
 }
 
 }  // namespace stakemine::study

@@ -37,12 +37,13 @@ constexpr double kShortestTime_s = 1e-9;
 // Returns the median of a sample, with three digits. \param by_stake turns each drawn stake into a value; may be null.
 double median_of_draws(const config::Quantity& quantity, const config::ByStake::Options* by_stake) {
   constexpr std::uint64_t kDraws = 255;
+  constexpr std::uint64_t kSeed = 0;
   const auto distribution = quantity.make();
-  const std::uint64_t length = distribution->length().value_or(kDraws);
+  const std::uint64_t length = distribution->length().value_or(kDraws);  // Only a list of values has a length.
   const std::uint64_t draws = std::min(length, kDraws);
   std::vector<double> sample;
   for (std::uint64_t draw = 0; draw < draws; ++draw) {
-    KeyedRandom random{0, Purpose::bootstrap, draw};
+    KeyedRandom random{kSeed, Purpose::bootstrap, draw};
     const std::uint64_t index = draw * length / draws;  // The draws are spread evenly over a list.
     double drawn = distribution->sample(index, random);
     if (by_stake != nullptr) drawn = config::ByStake{*by_stake}.sample_at(drawn, random);
@@ -54,9 +55,10 @@ double median_of_draws(const config::Quantity& quantity, const config::ByStake::
 }
 
 // Returns the number of a field, or the median of its distribution.
-// \param stake of the group to which the field belongs, for values that follow it; absent: one token.
+// \param stake of the field's group; absent: one token. Only the distribution "by_stake" needs it.
 double typical_value(const config::Value& value, const config::FieldOptions& options,
                      const std::optional<config::Quantity>& stake, const config::UnlistedChoices& unlisted) {
+  // Read the value as a Quantity. The `unlisted` choices let it name a user's own distribution.
   config::Reader reader{"", ""};
   reader.unlisted = unlisted;
   config::Quantity quantity;
@@ -67,7 +69,8 @@ double typical_value(const config::Value& value, const config::FieldOptions& opt
   const auto* const by_stake = config::ByStake::options_of(quantity);
   if (by_stake == nullptr) return median_of_draws(quantity, nullptr);
   if (stake) return median_of_draws(*stake, by_stake);
-  return by_stake->value / std::pow(by_stake->at_stake, by_stake->exponent);  // for one token
+  // Evaluate value * (stake / at_stake)^exponent for a stake of one token.
+  return by_stake->value / std::pow(by_stake->at_stake, by_stake->exponent);
 }
 
 // Returns the median of a matrix between regions that is read from a file.
@@ -79,11 +82,12 @@ double median_of_matrix(const config::Value& value, const config::FieldOptions& 
   return matrix.file ? matrix.file->median() : 0;
 }
 
-// Returns the value that a relief of the kind `becomes` gives to its field.
+// Returns the value that a relief of the kind `becomes` gives to its field. It is parsed as by `--set`, with any path.
 config::Value switched_value(const config::Relief& relief) {
   return config::Override::parse(fmt::format("/field={}", relief.value)).value;
 }
 
+// Whether a field already has the value that its relief would give it.
 bool is_switched_already(const config::Value& value, const config::Relief& relief) {
   const config::Value wanted = switched_value(relief);
   if (wanted.is_bool()) return value.is_bool() && value.boolean() == wanted.boolean();
@@ -113,6 +117,7 @@ class ReliefFinder {
   /// \param all gets the result of peers_of(), unless it is null.
   explicit ReliefFinder(experiment::ExperimentConfig config, std::vector<Peer>* all = nullptr)
       : miners_(static_cast<double>(config.miner_count())), all_(all) {
+    // Write out what the config only implies, so that these fields are visited too.
     if (!config.task.make()->miners_hold_data()) config.allocation = config.allocation_or_default();
     state_bounds_of_topology(config);
     // Visit the groups of miners apart from the rest. There may be a million, so only one at a time becomes a document.
@@ -126,6 +131,7 @@ class ReliefFinder {
       weight_ = static_cast<double>(group.nodes());
       list_weight_ = miners_;
       stake_ = group.stake.value_or(1);
+      // Note a speed that follows stake with a scatter. take_reliefs() may remove that scatter.
       const auto* const speed_by_stake = config::ByStake::options_of(group.speed);
       const bool has_scattered_speed = speed_by_stake != nullptr && speed_by_stake->sigma > 0;
       if (has_scattered_speed && config.allocation) scattered_.insert({path_[0], path_[1], "speed"});
@@ -138,10 +144,11 @@ class ReliefFinder {
     std::map<const config::FieldOptions*, double> median_by_field;
     for (const auto& [field, miners] : miners_by_value_) median_by_field[field] = upper_median(miners);
     for (FieldChange& peer : catching_up_) {
+      // Raise the field to the median of all miners. If it is there already, only its spread may be left to remove.
       peer.target = std::max(peer.current, median_by_field[peer.field]);
       const bool replaces_distribution = peer.is_drawn && !peer.keeps_shape;
       if (peer.current == peer.target && scattered_.contains(peer.path)) {
-        // Remove the scatter of the speeds. A miner here is slow for its stake, so equal machines would not help it.
+        // Set the scatter `sigma` to 0. The slow miners of this group are those that are slow for their stake.
         static const config::FieldOptions kScatter{.relief = config::becomes("0", "slow miners")};
         peer.path.emplace_back("sigma");
         found_.push_back({.path = peer.path, .field = &kScatter});
@@ -190,6 +197,7 @@ class ReliefFinder {
     visit_object(Struct::description(), builder.take());
   }
 
+  // Visits the fields of an object. If its key "type" chooses a member of a family, it has that member's options too.
   void visit_object(const config::ObjectDescription& description, const config::Value& object) {
     const config::FamilyBase* const family = description.inline_choice().family;
     if (family != nullptr) visit_member(*family, object);
@@ -199,7 +207,7 @@ class ReliefFinder {
       path_.push_back(field->name());
       if (kind == ReliefKind::multiplies) {
         add_multiplier(field->options(), value);
-      } else if (value != nullptr && kind != ReliefKind::balances) {
+      } else if (value != nullptr && kind != ReliefKind::balances) {  // A field that balances has no better direction.
         visit_field(*field, *value);
       }
       path_.pop_back();
@@ -230,7 +238,7 @@ class ReliefFinder {
       visit_list(field, value.array());
     } else if (kind == ReliefKind::becomes) {
       add_switch(options, value);
-    } else if (kind != ReliefKind::unstated) {
+    } else if (kind != ReliefKind::unstated) {  // All other reliefs move a number.
       add_number(options, value, number_of_field(field, value));
     } else if (field.nested() != nullptr) {
       visit_object(*field.nested(), value);
@@ -263,10 +271,10 @@ class ReliefFinder {
     return typical_value(value, field.options(), stake, unlisted_);
   }
 
-  // \param value is null if the config leaves the field out.
+  // Adds a field that counts equal parts, such as servers. \param value is null if the config leaves the field out.
   void add_multiplier(const config::FieldOptions& options, const config::Value* value) {
     double parts = 1;
-    if (value != nullptr) parts = value->is_number() ? value->number() : miners_;  // The only word is "per_miner".
+    if (value != nullptr) parts = value->is_number() ? value->number() : miners_;  // A text is always "per_miner".
     multipliers_.push_back({.path = path_, .field = &options, .current = parts, .target = parts});
   }
 
@@ -306,13 +314,14 @@ class ReliefFinder {
     FieldChange changed{
         .path = path_, .field = &options, .current = current, .target = current, .is_drawn = value.is_object()};
     const config::Value* const type = changed.is_drawn ? value.find("type") : nullptr;
+    // Keep a distribution with a positive median, so that it can be multiplied later.
     if (type != nullptr && current > 0) {
       changed.distribution = std::make_shared<const config::Value>(value);
       // Keep the shape of values that follow stake. One value for all would slow the largest stakes down.
       changed.keeps_shape = type->string() == "by_stake";
     }
 
-    // Leave the target of a field that catches up to take_reliefs().
+    // Only note a field that catches up with the median miner. take_reliefs() sets its target.
     if (changed.kind() == ReliefKind::catches_up) {
       add_peer(changed);
       miners_by_value_[&options][current] += weight_;
@@ -321,6 +330,7 @@ class ReliefFinder {
     }
     changed.target = furthest_target(changed);
     add_peer(changed);
+    // Keep the change if it moves the number, replaces a distribution, or is about a time limit.
     const bool may_gain = changed.target != current || changed.is_drawn || changed.kind() == ReliefKind::shortens;
     if (may_gain) found_.push_back(std::move(changed));
   }
@@ -351,7 +361,8 @@ config::Value target_value(const FieldChange& changed) {
     if (changed.target > 0) return config::Value{changed.target};
     return switched_value(changed.field->relief);
   }
-  if (changed.field->dimension == config::Dimension::none) return static_cast<std::uint64_t>(changed.target);
+  const bool is_count = changed.field->dimension == config::Dimension::none;
+  if (is_count) return static_cast<std::uint64_t>(changed.target);
   return quantity_word(changed.target, changed.field->dimension);
 }
 
@@ -400,7 +411,7 @@ std::vector<Peer> peers_of(const experiment::ExperimentConfig& config) {
 }
 
 AdviceKind advice_kind_of(std::span<const FieldChange> fields) {
-  AdviceKind kind = AdviceKind::level;
+  AdviceKind kind = AdviceKind::level;  // the least demanding one
   for (const FieldChange& changed : fields) kind = std::max(kind, kind_of_field(changed));
   return kind;
 }
@@ -414,7 +425,7 @@ Change within_factor(Change fields, double factor) {
   };
   for (FieldChange& changed : fields) {
     changed.keeps_shape = changed.distribution != nullptr;
-    if (changed.current <= 0 || changed.kind() == ReliefKind::becomes) continue;
+    if (changed.current <= 0 || changed.kind() == ReliefKind::becomes) continue;  // No factor applies to these.
     if (kind_of_field(changed) != AdviceKind::purchase) continue;
     const double highest = changed.current * factor;
     const double lowest = changed.current / factor;
@@ -453,7 +464,7 @@ double round_number(int step) {
 }
 
 int step_at_most(double value) {
-  // Start above the answer and go down, because the round numbers are only near the powers of 10^0.1.
+  // Start above the answer and go down, because round_number(step) is only roughly 10^(step / 10).
   int step = static_cast<int>(std::floor(10 * std::log10(value))) + 2;
   while (round_number(step) > value) --step;
   return step;
@@ -461,14 +472,15 @@ int step_at_most(double value) {
 
 Change moderated(Change fields, double factor) {
   for (FieldChange& changed : fields) {
+    // Leave alone what is no positive quantity with a unit.
     if (changed.current <= 0 || changed.field->dimension == config::Dimension::none) continue;
-    // Round the new target of a falling number down.
+    // Divide a falling number by the factor, and round down.
     if (changed.target < changed.current) {
       const double rounded_down = round_number(step_at_most(changed.current / factor));
       changed.target = std::max(changed.target, rounded_down);
       continue;
     }
-    // Round that of a rising number up.
+    // Multiply a rising number by the factor, and round up. A time limit (`shortens`) keeps its target.
     const double wanted = changed.current * factor;
     if (wanted < changed.target && changed.kind() != ReliefKind::shortens) {
       int step = step_at_most(wanted);
@@ -496,7 +508,7 @@ bool changes_design(const Change& change) {
 }
 
 bool is_legal(const experiment::ExperimentConfig& config, const Change& change) try {
-  const MutedInputNotes of_changed_config;
+  const MutedInputNotes muted_notes;  // The user has not written the changed config, and needs no notes on it.
   (void)with_overrides(config, overrides_of(change));
   return true;
 } catch (const UserError&) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The changes of a config that may make it faster. They follow from the descriptions of its fields
-/// (config/relief.hpp); only the settings (settings.hpp) know fields by name.
+/// The changes of a config that may make it faster. They follow from the descriptions of its fields; only the settings
+/// (settings.hpp) know fields by name. A field's *relief* (config/relief.hpp) says which change of it may help, and its
+/// *limit* names the bottleneck that this change relieves, such as "latency". A *switch* is a field whose relief, of
+/// the kind `becomes`, turns an option off.
 #pragma once
 
 #include "stakemine/config/reader.hpp"
@@ -26,9 +28,9 @@ inline constexpr double kLargestPurchase = 10;  ///< times the written value
 struct FieldChange {
   std::vector<std::string> path;
   const config::FieldOptions* field = nullptr;
-  double current = 0;  ///< for a number: its value, or the median if it is drawn
-  double target = 0;   ///< the value that replaces it
-  bool is_drawn = false;
+  double current = 0;     ///< for a number: its value, or the median if it is drawn
+  double target = 0;      ///< the value that replaces it
+  bool is_drawn = false;  ///< whether the config gives a distribution, and not one number
   /// For an element that is removed: its list and its index.
   std::shared_ptr<const config::Value> list = nullptr;
   std::size_t element = 0;
@@ -80,6 +82,7 @@ struct Peer {
 /// Returns the change that adds TCP with its defaults; nothing if the config has TCP.
 [[nodiscard]] std::optional<config::Override> added_tcp(const experiment::ExperimentConfig& config);
 
+/// Whether the field is a deadline or a timeout, by its relief or by its name.
 [[nodiscard]] bool is_time_limit(const FieldChange& field);
 /// Whether any field is of AdviceKind::design.
 [[nodiscard]] bool changes_design(const Change& change);

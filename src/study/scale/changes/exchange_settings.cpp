@@ -26,9 +26,11 @@ std::uint64_t near_power_of_nodes(const Draft& draft, double power) {
   return static_cast<std::uint64_t>(std::round(rounded));
 }
 
-// Returns the change to another exchange. \param flag is a key that the new exchange turns on, if it is not empty.
+// Returns the change to another exchange. \param field labels the change with its limit and caution.
+// \param flag is a key that the new exchange turns on, if it is not empty.
 Change other_exchange(const Draft& draft, const config::FieldOptions& field, std::string_view type,
                       const std::string& flag = {}) {
+  // Turn the written exchange into a document, to see its keys.
   const protocol::ExchangeConfig& exchange = draft.written().exchange;
   const config::ObjectDescription& description = protocol::ExchangeConfig::description();
   config::ValueBuilder builder;
@@ -49,8 +51,9 @@ Change other_exchange(const Draft& draft, const config::FieldOptions& field, std
   for (const config::Entry& entry : written.object()) {
     const bool is_set_above = entry.key == "type" || entry.key == flag;
     const bool is_of_all_exchanges = description.find(entry.key) != nullptr;
-    const bool is_of_direct_exchanges = entry.key == "handshake" && type.starts_with("all_");
-    if (is_set_above || is_of_all_exchanges || is_of_direct_exchanges) continue;
+    const bool is_new_type_direct = type.starts_with("all_");  // "all_reduce" or "all_gather"
+    const bool keeps_handshake = entry.key == "handshake" && is_new_type_direct;
+    if (is_set_above || is_of_all_exchanges || keeps_handshake) continue;
     if (has_other_type || is_on(entry.key))
       change = change + set_fields(field, {{"/exchange/" + entry.key, config::Value{}}});
   }
@@ -79,6 +82,7 @@ double faster_way_of_hub_bps(const Change& reliefs) {
   for (const FieldChange& field : of_limit(reliefs, name_of(Limit::hub))) bps_by_key[field.path.back()] = field.current;
   double faster_bps = 0;
   for (const char* const way : {"upload", "download"}) {
+    // A direction without its own key has the link's "bandwidth".
     const char* const key = bps_by_key.contains(way) ? way : "bandwidth";
     faster_bps = std::max(faster_bps, bps_by_key[key]);
   }
@@ -98,6 +102,7 @@ double link_of_new_aggregators(const WrittenSize& size) {
         config.miners.front().bandwidth.value_or(config.network.make()->link().bandwidth_bps);
     if (of_miners.is_constant()) return of_miners.constant();
   }
+  // Raise it to the bandwidth of the network's link, which is the miners' default.
   for (const FieldChange& field : size.reliefs) {
     const bool is_link_of_network = field.path == std::vector<std::string>{"network", "link", "bandwidth"};
     if (is_link_of_network) link_bps = std::max(link_bps, field.current);
@@ -124,21 +129,25 @@ void add_new_trees(const Draft& draft, SettingValues& values) {
                       .companions = {{{Setting::queue, "none"}}}});
     if (is_hub) values.back().relieves = {name_of(Limit::hub), name_of(Limit::messages), name_of(Limit::links)};
   };
-  // Require of a deep tree the gain of a further line of the answer, because its levels need many more machines.
+
+  // Add a deep tree. Its levels need many more machines, so it counts as the further changes whose required gains
+  // multiply to kGainOfFurtherLine.
   const std::uint64_t fan_in = std::max<std::uint64_t>(2, near_power_of_nodes(draft, 0.25));
   const double changes_of_further_line = std::log(kGainOfFurtherLine) / std::log(kGainPerChange);
   add("deep tree", tree_shape("fan_in", fan_in), 1 + changes_of_further_line);
-  // With regions, try one aggregator in each. A tree sends one sum for each aggregator across the border of a region.
+
+  // Add trees of one level; more aggregators count as more changes. With regions, begin with one aggregator in each,
+  // because each aggregator sends a sum across the border of its region.
   const bool has_regions = !config.network.make()->places().empty();
-  if (has_regions) add("smallest tree", tree_shape("aggregators", 1), 1);
-  add("small tree", tree_shape("aggregators", near_power_of_nodes(draft, 1.0 / 3)), 1.5);
-  add("tree", tree_shape("aggregators", near_power_of_nodes(draft, 0.5)), 2);
+  if (has_regions) add("smallest tree", tree_shape("aggregators", 1), /*counted_changes=*/1);
+  add("small tree", tree_shape("aggregators", near_power_of_nodes(draft, 1.0 / 3)), /*counted_changes=*/1.5);
+  add("tree", tree_shape("aggregators", near_power_of_nodes(draft, 0.5)), /*counted_changes=*/2);
 }
 
-// Adds other shapes for a written tree. A shape is a setting if it needs no further aggregators.
+// Adds other shapes for a written tree. A shape with more machines counts as more changes, and so must gain more.
 void add_tree_shapes(const Draft& draft, const network::TreeOptions& tree, SettingValues& values) {
-  const auto role_of_shape = [](bool needs_more) { return needs_more ? DesignRole::hardware : DesignRole::setting; };
   const auto add = [&](std::string name, Change shape, DesignRole role, double counted_changes) {
+    // Group the shapes by their first key, "aggregators" or "fan_in". Those of a group are alternatives in the advice.
     const std::string group = shape.front().path.back();
     values.push_back({.name = std::move(name),
                       .change = std::move(shape),
@@ -146,22 +155,24 @@ void add_tree_shapes(const Draft& draft, const network::TreeOptions& tree, Setti
                       .counted_changes = counted_changes,
                       .group = group});
   };
-  // Count the aggregators of the lowest level as written.
+  // Count the aggregators of the lowest level as written. Their default is nodes / fan_in, rounded up, or else 1.
   const std::uint64_t nodes = draft.written().miner_count();
   const std::uint64_t by_fan_in = (nodes - 1) / tree.fan_in.value_or(nodes) + 1;
   const std::uint64_t written_aggregators = tree.aggregators.value_or(by_fan_in);
 
-  // Try nodes^(2/6) to nodes^(4/6) as the number of aggregators, and as the fan-in. More machines count as more
-  // changes.
+  // Try nodes^(2/6) to nodes^(4/6), first as the number of aggregators, and then as the fan-in.
   for (const int sixths : {2, 3, 4}) {
     const std::uint64_t count = near_power_of_nodes(draft, sixths / 6.0);
     if (count != written_aggregators) {
-      const DesignRole role = role_of_shape(count > written_aggregators);
-      add(fmt::format("aggregators {}/6", sixths), tree_shape("aggregators", count), role, sixths / 2.0);
+      const DesignRole role = count > written_aggregators ? DesignRole::hardware : DesignRole::setting;
+      const double counted_changes = sixths / 2.0;  // 1, 1.5, 2
+      add(fmt::format("aggregators {}/6", sixths), tree_shape("aggregators", count), role, counted_changes);
     }
+    // A wider fan-in than the written one needs no further aggregators. Any other counts as new hardware.
     const bool widens_fan_in = tree.fan_in && count > *tree.fan_in;
-    add(fmt::format("fan-in {}/6", sixths), tree_shape("fan_in", count), role_of_shape(!widens_fan_in),
-        3 - sixths / 2.0);
+    const DesignRole role = widens_fan_in ? DesignRole::setting : DesignRole::hardware;
+    const double counted_changes = 3 - sixths / 2.0;  // 2, 1.5, 1
+    add(fmt::format("fan-in {}/6", sixths), tree_shape("fan_in", count), role, counted_changes);
   }
 
   // Try deeper trees, in which every parent has equally many children.
@@ -169,7 +180,8 @@ void add_tree_shapes(const Draft& draft, const network::TreeOptions& tree, Setti
     const std::uint64_t aggregators = near_power_of_nodes(draft, 1 - 1.0 / levels);
     const std::uint64_t fan_in = near_power_of_nodes(draft, 1.0 / levels);
     Change shape = tree_shape("aggregators", aggregators) + tree_shape("fan_in", fan_in);
-    add(fmt::format("{} levels", levels), std::move(shape), DesignRole::hardware, 1 + levels / 2.0);
+    const double counted_changes = 1 + levels / 2.0;
+    add(fmt::format("{} levels", levels), std::move(shape), DesignRole::hardware, counted_changes);
   }
 }
 
@@ -201,7 +213,7 @@ double least_time_in_ring(const experiment::ExperimentConfig& config) {
     const bool is_link_of_miners = path.front() == "miners" || path[1] == "link";
     if (is_link_of_miners) latency_s = std::min(latency_s, peer.change.current);
   }
-  return std::isinf(latency_s) ? 0 : latency_s;
+  return std::isinf(latency_s) ? 0 : latency_s;  // It is infinite if no such field was found.
 }
 
 // Adds the exchanges in which the miners send their results to each other.
@@ -216,27 +228,30 @@ void add_direct_exchanges(const Draft& draft, SettingValues& values) {
   static const config::FieldOptions kOtherRing{.relief = config::becomes("", "the ring")};
   const experiment::ExperimentConfig& config = draft.written();
   const bool is_direct = config.exchange.is_direct();
-  // Offer no new direct exchange if messages take time. Its pieces take no `message_time`, which would be a false gain.
+  // Offer no new direct exchange if the config has a `message_time`. A direct exchange does not pay that time, which
+  // would be a false gain.
   if (config.protocol.message_time_s > 0 && !is_direct) return;
 
+  // Choose the limit and the caution with which the advice labels the change.
   const config::FieldOptions& new_ring = trains_model(config) ? kRing : kRingForResults;
   const config::FieldOptions& field = is_direct ? kOtherRing : new_ring;
   const DesignRole role = role_of_other_exchange(config);
   const auto add = [&](const char* name, std::string_view type, const std::string& flag) {
     SettingValue value{.name = name, .change = other_exchange(draft, field, type, flag), .role = role, .group = name};
     if (!is_direct) value.relieves = {name_of(Limit::hub)};
+    // Also try an all-reduce together with sums, in which each miner adds up its own results first.
     if (draft.has_shards() && type == "all_reduce") value.companions.push_back({{Setting::sums, "on"}});
     values.push_back(std::move(value));
   };
-  add("ring", "all_reduce", "");
-  // As a trade-off, the ring stands for all direct exchanges.
+  add("ring", "all_reduce", /*flag=*/"");
+  // Offer only the ring if a new direct exchange is a trade-off. It stands for the others.
   if (role != DesignRole::setting && !is_direct) {
     values.back().min_s_per_miner = least_time_in_ring(config);
     return;
   }
   add(kAllToAll, "all_reduce", "all_to_all");
   values.back().counted_changes = 1.5;
-  // Gather the updates if they have only selected numbers, because such updates have no sums.
+  // Add a ring that gathers the updates if the compression makes them sparse, because such updates have no sums.
   if (config.exchange.selects_numbers()) add("gathering ring", "all_gather", "ring");
 }
 
@@ -253,8 +268,8 @@ SettingValues exchange_values(const Draft& draft) {
   SettingValues values;
   if (tree != nullptr) add_tree_shapes(draft, *tree, values);
 
-  // Keep the type of the exchange if another would give other results. That holds for any rule but the mean, and for
-  // gossip. A user's exchange stays too.
+  // Offer no other type of exchange if it would give other results: under any aggregation rule but the mean, or in
+  // place of gossip. A user's exchange stays too.
   const bool takes_mean = config.aggregation.make()->is_weighted_mean();
   if (!takes_mean || config.exchange.is_gossip() || !config.exchange.pattern.info().is_built_in) return values;
 
@@ -272,9 +287,10 @@ SettingValues exchange_values(const Draft& draft) {
   return values;
 }
 
+// Offers to assign the miners to the aggregators in turn, if the design keeps a written tree.
 SettingValues tree_order_values(const Draft& draft) {
   if (!draft.written().exchange.is_tree() || !draft.has_tree()) return {};
-  return {{"in turn", miners_in_turn(draft.written())}};
+  return {{.name = "in turn", .change = miners_in_turn(draft.written())}};
 }
 
 // Lists three and ten times the parts, within the range of their field. The second counts as half a change more.
@@ -291,7 +307,7 @@ SettingValues server_values(FieldChange parts) {
   return values;
 }
 
-// Makes the shared links that limit the config as written ten times as fast, or all of them.
+// Lists two values that make shared links ten times as fast: only those that limit the config as written, or all.
 SettingValues shared_link_values(const Draft& draft) {
   const auto faster = [](const char* name, const Change& fields, double counted_changes) {
     return SettingValue{.name = name,
@@ -299,11 +315,12 @@ SettingValues shared_link_values(const Draft& draft) {
                         .role = DesignRole::hardware,
                         .counted_changes = counted_changes};
   };
-  return {faster("limiting", draft.size().limiting.shared_links, 1), faster("all", draft.size().reliefs, 1.5)};
+  return {faster("limiting", draft.size().limiting.shared_links, /*counted_changes=*/1),
+          faster("all", draft.size().reliefs, /*counted_changes=*/1.5)};
 }
 
-// Lists the rounding of the messages to 16 and to 8 bits. It is a trade-off without a target, because only a target
-// shows how much it harms the model.
+// Lists the rounding of the messages to 16 and to 8 bits. It is a trade-off unless the study has a target, because only
+// the time to a target shows how much it harms the model.
 SettingValues compression_values(const Draft& draft) {
   static const config::FieldOptions kRounding{
       .relief = config::becomes("", "large messages",
@@ -318,7 +335,7 @@ SettingValues compression_values(const Draft& draft) {
     return change;
   };
 
-  // Find out whether the design's exchange sends the model down to the miners.
+  // Find out whether the design's exchange sends the model down to the miners. The direct ones, "all_*", do not.
   const protocol::ExchangeConfig& exchange = draft.written().exchange;
   bool sends_model = exchange.is_hub() || exchange.is_tree();
   const config::Value* const new_type = draft.changed("/exchange/type");

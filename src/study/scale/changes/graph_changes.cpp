@@ -17,15 +17,15 @@
 namespace stakemine::study {
 
 void state_bounds_of_topology(experiment::ExperimentConfig& config) {
-  const auto* const typed = config.network.options_as<network::Graph::Options>();
-  if (typed == nullptr || !typed->topology) return;
-  const network::WholeGraph graph{*typed};
+  const auto* const graph_options = config.network.options_as<network::Graph::Options>();
+  if (graph_options == nullptr || !graph_options->topology) return;
+  const network::WholeGraph graph{*graph_options};
   const std::vector<bool> used = graph.used_links();
-  network::TopologyConfig topology = *typed->topology;
+  network::TopologyConfig topology = *graph_options->topology;
   topology.minimum_bandwidth_bps.reset();
   topology.maximum_latency_s.reset();
-  // Visit the used links of the topology. They follow those that the config lists.
-  for (std::size_t index = typed->links.size(); index < used.size(); ++index) {
+  // Take the bounds over the used links of the topology. In the whole graph, they follow those that the config lists.
+  for (std::size_t index = graph_options->links.size(); index < used.size(); ++index) {
     if (!used[index]) continue;
     const network::GraphLinkConfig& link = graph.options.links[index];
     const double lowest_bps = topology.minimum_bandwidth_bps.value_or(link.bandwidth_bps);
@@ -33,15 +33,17 @@ void state_bounds_of_topology(experiment::ExperimentConfig& config) {
     topology.minimum_bandwidth_bps = std::min(link.bandwidth_bps, lowest_bps);
     topology.maximum_latency_s = std::max(link.latency_s, highest_s);
   }
-  auto stated = std::make_shared<network::Graph::Options>(*typed);
+  // Give the config a copy of its options with these bounds.
+  auto stated = std::make_shared<network::Graph::Options>(*graph_options);
   stated->topology = std::move(topology);
   config.network = config.network.with_options(std::move(stated));
 }
 
 Change without_unused_links(Change fields, const experiment::ExperimentConfig& config) {
-  const auto* const typed = config.network.options_as<network::Graph::Options>();
-  if (typed == nullptr) return fields;
-  const std::vector<bool> used = network::WholeGraph{*typed}.used_links();
+  const auto* const graph_options = config.network.options_as<network::Graph::Options>();
+  if (graph_options == nullptr) return fields;
+  const std::vector<bool> used = network::WholeGraph{*graph_options}.used_links();
+  // The path of a listed link's field is network/links/<index>/<key>.
   std::erase_if(fields, [&](const FieldChange& field) {
     const bool is_of_listed_link = field.path[0] == "network" && field.path[1] == "links";
     return is_of_listed_link && !used[std::stoul(field.path[2])];
@@ -59,20 +61,21 @@ Limit limit_of_link(const FieldChange& changed) {
 
 Change shared_links_among(const Change& fields) {
   Change links = of_limit(fields, name_of(Limit::links));
+  // Drop the links of single nodes.
   std::erase_if(links, [](const FieldChange& field) { return limit_of_link(field) == Limit::links; });
   return links;
 }
 
 std::string name_of_links(Limit limit, const Change& fields, const experiment::ExperimentConfig& config) {
-  const auto* const typed = config.network.options_as<network::Graph::Options>();
-  if (limit != Limit::graph || typed == nullptr) return std::string{name_of(limit)};
+  const auto* const graph_options = config.network.options_as<network::Graph::Options>();
+  if (limit != Limit::graph || graph_options == nullptr) return std::string{name_of(limit)};
   const bool changes_one_field = std::ranges::count(fields, limit, limit_of_link) == 1;
   if (!changes_one_field) return std::string{name_of(limit)};
 
   // Name the link, unless the field is a bound of a topology.
   const std::vector<std::string>& path = std::ranges::find(fields, limit, limit_of_link)->path;
   if (path[1] != "links") return std::string{name_of(limit)};
-  const network::GraphLinkConfig& link = typed->links[std::stoul(path[2])];
+  const network::GraphLinkConfig& link = graph_options->links[std::stoul(path[2])];
   return fmt::format(R"(the link "{}")", config::shown_text(link.name));
 }
 

@@ -12,6 +12,7 @@ namespace {
 // Holds one field of all elements of a list.
 using SameField = std::vector<const Peer*>;
 
+// Whether the field belongs to an element of a list, and its relief says which values are better.
 bool can_be_levelled(const Peer& peer) {
   using Kind = config::Relief::Kind;
   const Kind kind = peer.change.kind();
@@ -64,6 +65,7 @@ struct FieldLevels {
   bool are_most_below_best = false;  // over two thirds of the weight
 };
 
+// Finds the typical and the best value of one field. \param peers all fields of the config.
 FieldLevels levels_of_field(const SameField& same, std::span<const Peer> peers) {
   using Kind = config::Relief::Kind;
   const FieldChange& field = same.front()->change;
@@ -78,8 +80,8 @@ FieldLevels levels_of_field(const SameField& same, std::span<const Peer> peers) 
     list_weight = std::max(list_weight, peer->list_weight);
   }
 
-  // Add the elements that leave it out, if they have a value. "No limit" is no value that anybody can buy, but a fault
-  // or a load can simply be absent.
+  // Add the elements that leave the field out. For a switch, such as a fault, they have the target: it is off.
+  // Otherwise they inherit the value of the network's link. Without one they have no limit, which nobody can buy.
   const std::optional<double> inherited = field.kind() == Kind::becomes ? field.target : inherited_value(field, peers);
   const bool is_left_out = total_weight < list_weight;
   if (is_left_out && field.kind() != Kind::catches_up && inherited) {
@@ -106,11 +108,12 @@ FieldLevels levels_of_field(const SameField& same, std::span<const Peer> peers) 
 void add_levellings(const SameField& same, std::span<const Peer> peers, double max_factor, Levellings& found) {
   const FieldLevels levels = levels_of_field(same, peers);
   for (const Peer* const peer : same) {
+    // Add the change to the typical value.
     FieldChange change = peer->change;
     change.target = levels.typical;
     if (is_worse_level(change, change.current, change.target)) found.to_typical.push_back(change);
 
-    // Let speeds and cores keep the median as their best target.
+    // Add the change to the best value. Speeds and cores (`catches_up`) keep the typical value as their target.
     if (change.kind() != config::Relief::Kind::catches_up) change.target = levels.best;
     if (!is_worse_level(change, change.current, change.target)) continue;
     if (levels.are_most_below_best) change = within_factor({change}, max_factor).front();

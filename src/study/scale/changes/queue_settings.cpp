@@ -16,8 +16,8 @@ using protocol::QueueOrder;
 
 // Returns how many chunks of a round can be simulated with kMinDefaultBudget.
 double affordable_chunks(const experiment::ExperimentConfig& config) {
-  constexpr double kMaxOfRun = 5e6;
-  constexpr double kMaxOfRound = 2e5;
+  constexpr double kMaxChunksOfRun = 5e6;
+  constexpr double kMaxChunksOfRound = 2e5;
   constexpr double kMaxChunksTimesMiners = 1e8;
   const auto is_shared = [](const network::GraphLinkConfig& link) {
     return link.sharing == network::GraphSharing::shared;
@@ -25,9 +25,10 @@ double affordable_chunks(const experiment::ExperimentConfig& config) {
   const auto* const graph = config.network.options_as<network::Graph::Options>();
   const bool has_shared_links = graph != nullptr && std::ranges::any_of(graph->links, is_shared);
   // Allow fewer chunks on links that both directions share. There, more miners make each message slower to simulate.
-  double of_run = kMaxOfRun;
-  if (has_shared_links) of_run = std::min(kMaxOfRun, kMaxChunksTimesMiners / static_cast<double>(config.miner_count()));
-  return std::min(kMaxOfRound, of_run / static_cast<double>(config.rounds));
+  double chunks_of_run = kMaxChunksOfRun;
+  if (has_shared_links)
+    chunks_of_run = std::min(kMaxChunksOfRun, kMaxChunksTimesMiners / static_cast<double>(config.miner_count()));
+  return std::min(kMaxChunksOfRound, chunks_of_run / static_cast<double>(config.rounds));
 }
 
 double cores_of(const experiment::ExperimentConfig& config) {
@@ -37,6 +38,7 @@ double cores_of(const experiment::ExperimentConfig& config) {
   return cores;
 }
 
+// Returns the keys of the written queue; their defaults if the config has no queue.
 protocol::DispatchConfig written_rules(const Draft& draft) {
   return draft.written().protocol.dispatch.value_or(protocol::DispatchConfig{});
 }
@@ -46,20 +48,21 @@ bool has_queue(const Draft& draft, QueueOrder order) {
   return rules && rules->queue == order;
 }
 
-const config::FieldOptions& tuning_field() {
+const config::FieldOptions& queue_key_field() {
   static const config::FieldOptions kField{.relief = config::becomes("", "the way of handing out work")};
   return kField;
 }
 
 // Returns the change of one key of the queue; empty if the config as written has that value.
 template <class Type>
-Change tuning(const std::string& key, Type written, Type value) {
-  return set_field(tuning_field(), "/protocol/dispatch/" + key, written, value);
+Change set_queue_key(const std::string& key, Type written, Type value) {
+  return set_field(queue_key_field(), "/protocol/dispatch/" + key, written, value);
 }
 
+// Returns the change that removes the key `factor`; empty if the config has none.
 Change without_factor(const Draft& draft) {
   if (!written_rules(draft).factor) return {};
-  return set_fields(tuning_field(), {{"/protocol/dispatch/factor", {}}});
+  return set_fields(queue_key_field(), {{"/protocol/dispatch/factor", {}}});
 }
 
 // Other chunks are a trade-off for a user who hands out single shards, and may need a result for each.
@@ -67,10 +70,12 @@ DesignRole role_of_chunks(const Draft& draft) {
   return has_single_chunks(draft.written()) ? DesignRole::trade_off : DesignRole::setting;
 }
 
+// Returns the limits that a finer division of the work may relieve.
 std::vector<std::string_view> limits_of_imbalance() {
   return {name_of(Limit::stake), "slow miners", "faults"};
 }
 
+// Returns the limits that fewer messages may relieve.
 std::vector<std::string_view> limits_of_overhead() {
   return {name_of(Limit::messages), name_of(Limit::latency), name_of(Limit::hub), name_of(Limit::links)};
 }
@@ -88,6 +93,8 @@ Change other_queue(const Draft& draft, QueueOrder order, const config::FieldOpti
   const bool is_written = draft.written().protocol.dispatch.has_value();
   const protocol::DispatchConfig rules = written_rules(draft);
   if (is_written && rules.queue == order) return {};
+
+  // Set the queue by its name.
   const auto names = enum_names(order);
   const auto named_order = std::ranges::find(names, order, &std::pair<std::string_view, QueueOrder>::second);
   const std::string_view name = named_order->first;
@@ -96,16 +103,18 @@ Change other_queue(const Draft& draft, QueueOrder order, const config::FieldOpti
   // Put the keys that this queue does not use back to their defaults.
   const protocol::QueueProperties queue = protocol::properties_of(order);
   if (queue.sizes_chunks) {
-    change = change + tuning<std::uint64_t>("chunk", rules.chunk, 1);
+    change = change + set_queue_key<std::uint64_t>("chunk", rules.chunk, 1);
   } else {
     change = change + without_factor(draft);
   }
-  if (queue.is_shared) change = change + tuning("steal", rules.steal, true);
+  if (queue.is_shared) change = change + set_queue_key("steal", rules.steal, true);
 
-  // Turn probes on if they are this queue's default, but not beside heartbeats, where they have no effect.
+  // Turn probes on if they are the new queue's default, because a written queue keeps its own value. Beside heartbeats,
+  // they have no effect.
   const std::string_view chosen_heartbeats = draft.chosen(Setting::heartbeats);
   const bool has_heartbeats = chosen_heartbeats.empty() ? rules.heartbeat : chosen_heartbeats == "on";
-  if (is_written && queue.probes_by_default && !has_heartbeats) change = change + tuning("probe", rules.probe, true);
+  if (is_written && queue.probes_by_default && !has_heartbeats)
+    change = change + set_queue_key("probe", rules.probe, true);
   return change;
 }
 
@@ -125,14 +134,15 @@ SettingValue guided_queue(const Draft& draft) {
   guided.companions.push_back(with_further_value(usual, {Setting::factor, "1"}));
   guided.companions.push_back(with_further_value(usual, {Setting::prefetch, "1"}));
   guided.companions.push_back(with_further_value(usual, {Setting::sums, "on"}));
-  // Try checks in pieces. The first chunks of a fast miner are large, and a slow miner takes very long to check one
-  // whole.
+  // Under verification, also try checks that are cut into pieces. The first chunks of a fast miner are large, and a
+  // slow miner takes very long to check a whole one.
   if (draft.written().protocol.verification)
     guided.companions.push_back(with_further_value(usual, {Setting::pieces, kWithPieces}));
   return guided;
 }
 
-// Returns a queue whose chunks have one size. It is tried with several sizes.
+// Returns a queue whose chunks have one size. It is tried with several sizes: "4 turns" gives the mean core four chunks
+// in a round.
 SettingValue queue_of_fixed_chunks(const Draft& draft, const char* name, QueueOrder order) {
   static const config::FieldOptions kQueue{.relief = config::becomes("", "the division of the work")};
   const auto with_chunk = [&](const char* chunk) {
@@ -152,12 +162,13 @@ SettingValue queue_of_fixed_chunks(const Draft& draft, const char* name, QueueOr
 }
 
 // Lists the values 0, 1 and 4 for a key of the queue. \param relieves the limits that a larger count may relieve.
-SettingValues counts_of(const Draft& draft, const std::string& key, std::uint64_t written,
-                        const std::vector<std::string_view>& relieves) {
+SettingValues queue_count_values(const Draft& draft, const std::string& key, std::uint64_t written,
+                                 const std::vector<std::string_view>& relieves) {
   SettingValues values;
   if (!draft.queue()) return values;
   for (const std::uint64_t count : {0U, 1U, 4U}) {
-    SettingValue value{.name = std::to_string(count), .change = tuning(key, written, count), .is_default = count == 0};
+    SettingValue value{
+        .name = std::to_string(count), .change = set_queue_key(key, written, count), .is_default = count == 0};
     if (count > written) value.relieves = relieves;
     values.push_back(std::move(value));
   }
@@ -181,7 +192,7 @@ bool has_single_chunks(const experiment::ExperimentConfig& config) {
 }
 
 double needed_budget(const Draft& draft) {
-  constexpr double kTurnsOfGuided = 12;
+  constexpr double kTurnsOfGuided = 12;  // the chunks that a guided queue is assumed to give each miner
   constexpr double kMessagesOfChunk = 2;
   const auto miners = static_cast<double>(draft.written().miner_count());
   // Count the chunks of a round: at least one for each miner, and at most one for each shard.
@@ -192,13 +203,15 @@ double needed_budget(const Draft& draft) {
     chunks = std::min(draft.shards(), std::max(wanted, miners));
   }
 
-  // Add the pieces of a new all-to-all exchange. Each takes as long to simulate as so many chunks.
+  // Add the pieces of a new all-to-all exchange, one for each pair of miners. Convert them to the chunks that take as
+  // long to simulate; faults make a piece much slower.
   const config::Value* const all_to_all = draft.changed("/exchange/all_to_all");
   if (all_to_all != nullptr && !all_to_all->is_null()) {
     const double chunks_for_piece = draft.written().faults.any() ? 40 : 0.25;
     chunks += miners * miners * chunks_for_piece;
   }
 
+  // Scale the budget with the chunks, unless the config as written has at least as many messages.
   if (kMessagesOfChunk * chunks <= draft.size().run.messages) return 0;
   return kMinDefaultBudget * chunks / affordable_chunks(draft.written());
 }
@@ -225,7 +238,7 @@ SettingValues chunk_values(const Draft& draft) {
   static const config::FieldOptions kChunk{.relief = config::becomes("", "the division of the work")};
   constexpr double kMaxShardsOfChunk = 1e9;
   if (!draft.queue() || has_queue(draft, QueueOrder::guided)) return {};
-  const std::uint64_t written = draft.written().protocol.dispatch ? written_rules(draft).chunk : 0;
+  const std::uint64_t written = draft.written().protocol.dispatch ? written_rules(draft).chunk : 0;  // 0: no queue
   SettingValues values;
   const auto add = [&](const char* name, double shards) {
     const auto chunk = static_cast<std::uint64_t>(std::ceil(std::clamp(shards, 1.0, kMaxShardsOfChunk)));
@@ -239,7 +252,7 @@ SettingValues chunk_values(const Draft& draft) {
   add("1 turn", shards_of_core);
   add("4 turns", shards_of_core / 4);
 
-  // Let the three finest sizes go only as far as they can be simulated.
+  // Bound the three finest sizes by the smallest chunk that can be simulated, or by 1 if the user has written that.
   const double finest = has_single_chunks(draft.written()) ? 1 : draft.shards() / affordable_chunks(draft.written());
   add("8 turns", std::max(finest, shards_of_core / 8));
   add("32 turns", std::max(finest, shards_of_core / 32));
@@ -255,7 +268,7 @@ SettingValues factor_values(const Draft& draft) {
   const double written = written_rules(draft).factor.value_or(kDefault);
   for (const int factor : {1, kDefault, 6, 12})
     values.push_back({.name = std::to_string(factor),
-                      .change = tuning<double>("factor", written, factor),
+                      .change = set_queue_key<double>("factor", written, factor),
                       .is_default = factor == kDefault,
                       .relieves = factor > written ? limits_of_imbalance() : limits_of_overhead()});
   return values;
@@ -264,20 +277,24 @@ SettingValues factor_values(const Draft& draft) {
 SettingValues stealing_values(const Draft& draft) {
   if (!has_queue(draft, QueueOrder::by_stake)) return {};
   const bool written = written_rules(draft).steal;
-  return {
-      {.name = "on", .change = tuning("steal", written, true), .is_default = true, .relieves = limits_of_imbalance()},
-      {"off", tuning("steal", written, false)}};
+  return {{.name = "on",
+           .change = set_queue_key("steal", written, true),
+           .is_default = true,
+           .relieves = limits_of_imbalance()},
+          {.name = "off", .change = set_queue_key("steal", written, false)}};
 }
 
 SettingValues prefetch_values(const Draft& draft) {
-  return counts_of(draft, "prefetch", written_rules(draft).prefetch, {name_of(Limit::latency), name_of(Limit::links)});
+  return queue_count_values(draft, "prefetch", written_rules(draft).prefetch,
+                            {name_of(Limit::latency), name_of(Limit::links)});
 }
 
 SettingValues backup_values(const Draft& draft) {
   const auto slows_down = [](const experiment::MinerGroup& group) { return !group.slowdown.make()->keeps_speed(); };
   const std::uint64_t written = written_rules(draft).backups;
-  SettingValues values = counts_of(draft, "backups", written, {"slow miners", "faults"});
-  // If miners can straggle, make the largest count a protection. A rare straggler may be in none of the runs.
+  SettingValues values = queue_count_values(draft, "backups", written, {"slow miners", "faults"});
+  // If miners can straggle and the config has no backups, make the largest count a protection, which need not gain
+  // anything. A rare straggler may be in none of the runs.
   const bool lacks_protection =
       !values.empty() && written == 0 && std::ranges::any_of(draft.written().miners, slows_down);
   if (lacks_protection) {
@@ -293,10 +310,11 @@ SettingValues per_core_values(const Draft& draft) {
   const bool has_only_single_cores = cores_of(draft.written()) == static_cast<double>(draft.written().miner_count());
   if (has_only_single_cores) return {};
   const bool written = written_rules(draft).per_core;
-  return {{.name = "off", .change = tuning("per_core", written, false), .is_default = true},
-          {"on", set_field(kPerCore, "/protocol/dispatch/per_core", written, true)}};
+  return {{.name = "off", .change = set_queue_key("per_core", written, false), .is_default = true},
+          {.name = "on", .change = set_field(kPerCore, "/protocol/dispatch/per_core", written, true)}};
 }
 
+// Lists whether each miner sends one sum of its results, instead of each result.
 SettingValues sum_values(const Draft& draft) {
   static const config::FieldOptions kNoSums{
       .relief = config::becomes("", "the wait for sums", "Each chunk then uploads a result of its own.")};

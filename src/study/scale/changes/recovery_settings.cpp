@@ -21,6 +21,7 @@ NamedValues retries_under_faults(const Draft& draft) {
   return {{Setting::retries, "8"}};
 }
 
+// Returns the value that reassigns lost work at least kRetries times in a round.
 SettingValue many_retries(const Draft& draft) {
   const std::uint64_t written = draft.written().protocol.reassign;
   const bool has_faults = draft.written().faults.can_lose();
@@ -29,15 +30,18 @@ SettingValue many_retries(const Draft& draft) {
       .change = set_field(lost_work_field(), "/protocol/reassign", written, std::max(written, kRetries)),
       .is_default = has_faults};
   if (!has_faults) return retries;
-  // More retries are a protection if the config has none, or loses work with those that it has. Otherwise they count
-  // as no change, because a fitted deadline always comes with them. The winner drops them again if they gain nothing.
+  // Make them a protection, which need not gain anything, if the config has no retries or loses work despite them.
   retries.is_protection = written == 0 || draft.size().run.loss > 0;
+  // Otherwise count them as no change, because every fitted deadline comes with them. The winning design drops them
+  // again if they gain nothing.
   retries.counted_changes = retries.is_protection ? 0.5 : 0;
   return retries;
 }
 
 }  // namespace
 
+// Lists no retries and many, if the coordinator hands out shards and can notice their loss: by a deadline, or when a
+// miner leaves.
 SettingValues retry_values(const Draft& draft) {
   const experiment::ExperimentConfig& config = draft.written();
   const bool has_faults = config.faults.can_lose();
@@ -59,6 +63,7 @@ SettingValues heartbeat_values(const Draft& draft) {
           {.name = "on", .change = set(true), .companions = {retries_under_faults(draft)}, .relieves = {"faults"}}};
 }
 
+// Lists whether an overdue miner is *probed*: it works again once it has answered an empty message.
 SettingValues probe_values(const Draft& draft) {
   static const config::FieldOptions kProbe{.relief = config::becomes("", "the loss of every overdue miner")};
   const std::optional<protocol::DispatchConfig> rules = draft.queue();
@@ -66,11 +71,12 @@ SettingValues probe_values(const Draft& draft) {
   // Offer nothing beside a new queue "guided", because it probes by default.
   const config::Value* const new_queue = draft.changed("/protocol/dispatch/queue");
   if (new_queue != nullptr && new_queue->string() == "guided") return {};
-  return {{"off", set_field(kProbe, "/protocol/dispatch/probe", rules->probe, false)},
-          {"on", set_field(kProbe, "/protocol/dispatch/probe", rules->probe, true)}};
+  return {{.name = "off", .change = set_field(kProbe, "/protocol/dispatch/probe", rules->probe, false)},
+          {.name = "on", .change = set_field(kProbe, "/protocol/dispatch/probe", rules->probe, true)}};
 }
 
-// The default of `checkers` follows `pieces`, but a stored config states it. So both values set it too.
+// Lists whether extra work, which is retries and the copies of a verification, is cut into pieces. Both values also set
+// `checkers`: its default follows `pieces`, but a stored config states it.
 SettingValues piece_values(const Draft& draft) {
   static const config::FieldOptions kPieces{.relief =
                                                 config::becomes("", "extra work that is too large for its miner")};
@@ -80,10 +86,13 @@ SettingValues piece_values(const Draft& draft) {
   const bool has_copies = protocol.verification && protocol.verification.make()->maximum_copies() > 1;
   const bool checks_by_stake = has_copies && protocol.verification.make()->checkers() == protocol::Checkers::stake;
 
+  // Offer whole work, with checkers by identity.
   Change whole = set_field(kWhole, "/protocol/pieces", protocol.pieces, false);
   if (protocol.pieces && checks_by_stake)
     whole = whole + set_fields(kWhole, {{"/protocol/verification/checkers", "identity"}});
   SettingValues values{{.name = "off", .change = whole, .is_default = true}};
+
+  // If there is any extra work, offer pieces, with checkers by stake.
   const bool has_extra_work = has_copies || draft.has_deadline() || protocol.notices_leave();
   if (!has_extra_work) return values;
 
@@ -97,13 +106,15 @@ SettingValues piece_values(const Draft& draft) {
 SettingValues retransmission_values(const Draft& draft) {
   const network::FaultsConfig& faults = draft.written().faults;
   if (!faults.can_lose_messages()) return {};
+  // An empty object turns retransmission on, and null turns it off. The written value needs no change.
   const auto set = [](config::Value value) {
     return set_fields(lost_work_field(), {{"/faults/loss/retransmit", std::move(value)}});
   };
-  if (faults.loss.retransmit) return {{"off", set({})}, {"on", {}}};
-  return {{"off", {}}, {"on", set(config::Value::make_object())}};
+  if (faults.loss.retransmit) return {{.name = "off", .change = set(config::Value{})}, {.name = "on", .change = {}}};
+  return {{.name = "off", .change = {}}, {.name = "on", .change = set(config::Value::make_object())}};
 }
 
+// Lists quorums, with which a round ends without its slowest miners.
 SettingValues quorum_values(const Draft& draft) {
   static const config::FieldOptions kQuorum{
       .relief = config::becomes("", "the last miners",
@@ -120,7 +131,7 @@ SettingValues quorum_values(const Draft& draft) {
   };
   for (const double share : {0.99, 0.95, 0.9}) add(kQuorum, share);
   // Also try to wait for all miners, because the work that a written quorum drops may delay the target.
-  if (draft.written().protocol.quorum && draft.size().has_target) add(lost_work_field(), 1);
+  if (draft.written().protocol.quorum && draft.size().has_target) add(lost_work_field(), /*share=*/1);
   return values;
 }
 

@@ -43,11 +43,11 @@ std::vector<config::Override> scaled_distribution(const FieldChange& changed) {
   const auto& family = config::Distribution::family();
   const std::size_t index = family.index_of(distribution.find("type")->string());
   const bool is_users_distribution = index == family.size();
-  if (is_users_distribution) return {};
+  if (is_users_distribution) return {};  // Its options are unknown here.
   const config::ObjectDescription& options = *family.info(index).options;
 
-  // Scale a column of a file by its divisor. Write the whole distribution, because the config may name this column only
-  // in a group's table.
+  // Scale a column of a file through its `divide_by`. Write the whole distribution, because the config may name this
+  // column only in a group's table.
   if (options.find("divide_by") != nullptr) {
     const config::Value* const written = distribution.find("divide_by");
     const double divisor = written != nullptr ? written->number() : 1;

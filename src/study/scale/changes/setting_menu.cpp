@@ -18,7 +18,7 @@ ScaleDesign with_values(ScaleDesign design, const NamedValues& values) {
   return design;
 }
 
-// A design that does not name the setting has the written value, which is the one that changes nothing.
+// Whether the design has this value. If it does not name the setting, it has the written value, whose change is empty.
 bool has_value(const ScaleDesign& design, const AppliedDesign::Entry& entry) {
   const auto chosen = design.values.find(entry.setting);
   if (chosen == design.values.end()) return entry.value.change.empty();
@@ -43,6 +43,7 @@ const AppliedDesign& SettingMenu::apply(const ScaleDesign& design) {
   AppliedDesign& applied = cached->second;
   if (!is_new) return applied;
 
+  // Add up the chosen values, row by row.
   Draft draft{size_, design};
   for (const SettingRow& row : rows_) {
     std::optional<SettingValue> value = chosen_value(row, draft);
@@ -95,13 +96,18 @@ std::vector<Neighbour> SettingMenu::neighbours(const ScaleDesign& design) {
   for (const AppliedDesign::Entry& entry : all_values(design)) {
     if (has_value(design, entry)) continue;
     const auto& [setting, value] = entry;
+    // Try the value with each of its alternative lists of companions. A value without companions has one empty list.
     for (const NamedValues& companions : value.companions) {
       NamedValues step{{setting, value.name}};
       step.insert(step.end(), companions.begin(), companions.end());
       const std::optional<ScaleDesign> changed = with(design, step);
-      if (!changed) continue;
+      if (!changed) continue;  // The value is illegal here.
       const bool is_new = known_configs.insert(apply(*changed).text).second;
-      if (is_new) found.push_back({*changed, step, value.group.value_or(setting), value.min_s_per_miner});
+      if (!is_new) continue;
+      found.push_back({.design = *changed,
+                       .step = step,
+                       .group = value.group.value_or(setting),  // Without a group, it has that of its setting.
+                       .min_s_per_miner = value.min_s_per_miner});
     }
   }
   return found;
@@ -112,8 +118,8 @@ ScaleDesign SettingMenu::with_defaults(const ScaleDesign& design) {
   NamedValues defaults;
   for (const auto& [setting, value] : all_values(design)) {
     const bool keeps_job = value.role == DesignRole::setting;
-    const bool is_open = !design.values.contains(setting) && !value.change.empty();
-    if (value.is_default && keeps_job && is_open) defaults.push_back({setting, value.name});
+    const bool changes_written_value = !design.values.contains(setting) && !value.change.empty();
+    if (value.is_default && keeps_job && changes_written_value) defaults.push_back({setting, value.name});
   }
   return with(design, defaults).value_or(design);
 }
@@ -131,11 +137,12 @@ NamedValues SettingMenu::most_hardware(const ScaleDesign& design) const {
 }
 
 double SettingMenu::required_gain(const ScaleDesign& design, const ScaleDesign& start) {
-  double changes = std::log10(static_cast<double>(design.nodes));  // Ten times the nodes count as one change.
+  // Count the changes, each of which must gain kGainPerChange. Ten times the nodes count as one change.
+  double changes = std::log10(static_cast<double>(design.nodes));
   for (const AppliedDesign::Entry& entry : apply(design).entries) {
     const SettingValue& value = entry.value;
     if (value.is_protection) {
-      // Reward an added protection, even if the start has it too.
+      // Subtract an added protection against rare faults, even if the start has it too. It need not gain anything.
       if (!value.change.empty()) changes -= value.counted_changes;
     } else if (!has_value(start, entry)) {
       changes += value.counted_changes;

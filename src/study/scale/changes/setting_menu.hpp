@@ -27,7 +27,8 @@ struct AppliedDesign {
   double needed_budget = 0;  ///< of a study that can afford to simulate it
 };
 
-/// Holds a design that differs from another one in one setting, and in the companions of its value.
+/// Holds a design that differs from another one in one main value, and in its *companions*: the values of other
+/// settings that are set along with it.
 struct Neighbour {
   ScaleDesign design;
   NamedValues step;            ///< the values that differ, the main one first
@@ -41,13 +42,14 @@ class SettingMenu {
   SettingMenu(const SettingMenu&) = delete;
   SettingMenu& operator=(const SettingMenu&) = delete;
 
+  /// Returns what the design makes of the config, from a cache.
   /// Asserts that each value is in the list of its setting, wherever that applies and has a ValueList::fixed.
   [[nodiscard]] const AppliedDesign& apply(const ScaleDesign& design);
   [[nodiscard]] bool is_legal(const ScaleDesign& design);
   /// Sets these values, but leaves out the last ones until the config is legal. Returns nothing if not even the first
   /// value is legal.
   [[nodiscard]] std::optional<ScaleDesign> with(const ScaleDesign& design, NamedValues values);
-  /// Lists every other legal value of every setting.
+  /// Lists the legal designs that have another value of one setting. Each resulting config appears once.
   [[nodiscard]] std::vector<Neighbour> neighbours(const ScaleDesign& design);
 
   /// Sets all settings to their defaults, as far as that is legal and keeps the job.

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Declares the functions that list the values of the rows in settings.cpp.
+/// Declares the functions that list the values of the rows in settings.cpp. Each gets a Draft: the config as written,
+/// with the changes of the rows above. It returns no values if its setting does not apply. SettingValue (settings.hpp)
+/// explains the members of a value.
 #pragma once
 
 #include "study/scale/changes/settings.hpp"
@@ -58,7 +60,7 @@ inline constexpr std::string_view kRatingDeadlineLimit = "the wait for missing r
 [[nodiscard]] SettingValues tree_order_values(const Draft& draft);
 [[nodiscard]] SettingValues shared_link_values(const Draft& draft);
 [[nodiscard]] SettingValues compression_values(const Draft& draft);
-/// \param parts one of multipliers_of() the config.
+/// \param parts a field that counts equal parts, such as servers: one of multipliers_of() the config.
 [[nodiscard]] SettingValues server_values(FieldChange parts);
 
 }  // namespace stakemine::study

@@ -58,9 +58,10 @@ SettingValues described_values(const FieldChange& field) {
   using enum config::Relief::Kind;
   const bool costs_nothing = advice_kind_of({&field, 1}) == AdviceKind::design;
   if (!costs_nothing || field.limit() == name_of(Limit::stake)) return {};
-  if (field.kind() == becomes) return {{"relieved", {field}}};
+  // A switch has one value, which turns its option off. A number has two: 10 and 1000 times better.
+  if (field.kind() == becomes) return {{.name = "relieved", .change = {field}}};
   if (field.kind() != rises && field.kind() != falls) return {};
-  return {{"10 times", moderated({field}, 10)},
+  return {{.name = "10 times", .change = moderated({field}, 10)},
           {.name = "1000 times", .change = moderated({field}, 1000), .counted_changes = 1.5}};
 }
 
@@ -78,11 +79,13 @@ bool is_time_limit_without_row(const FieldChange& field) {
 
 std::vector<SettingRow> settings_of(const WrittenSize& size) {
   std::vector<SettingRow> rows = setting_table();
+  // Insert a row for each number of parts, such as servers, above the row of the exchange.
   for (const FieldChange& parts : multipliers_of(size.config)) {
     const SettingKey setting = SettingKey::of_field(config::pointer_of(parts.path));
     const auto exchange = std::ranges::find(rows, SettingKey{Setting::exchange}, &SettingRow::setting);
     rows.insert(exchange, constant_row(setting, server_values(parts)));
   }
+  // Append rows for the other time limits, and for the fields whose relief costs nothing.
   for (const FieldChange& field : size.reliefs) {
     const SettingKey setting = SettingKey::of_field(config::pointer_of(field.path));
     if (is_time_limit_without_row(field)) {
@@ -92,6 +95,7 @@ std::vector<SettingRow> settings_of(const WrittenSize& size) {
     SettingValues values = described_values(field);
     if (!values.empty()) rows.push_back(constant_row(setting, std::move(values)));
   }
+  // Append the row that brings the weakest machines and links to the typical level.
   const Change levelling = levellings_of(size.config, kLargestPurchase).to_typical;
   const SettingValue typical{.name = "typical", .change = levelling, .role = DesignRole::levelling};
   rows.push_back(constant_row(Setting::levelling, {typical}));
@@ -127,10 +131,12 @@ double Draft::shards() const {
 }
 
 std::optional<protocol::DispatchConfig> Draft::queue() const {
+  // A row sets the whole object only to remove it.
   const bool is_removed = changed("/protocol/dispatch") != nullptr;
   if (is_removed) return std::nullopt;
   std::optional<protocol::DispatchConfig> rules = written().protocol.dispatch;
   if (const config::Value* const order = changed("/protocol/dispatch/queue")) {
+    // A row has chosen a queue by its name. If the config has none, start from the default rules.
     rules = rules.value_or(protocol::DispatchConfig{});
     for (const auto& [name, value] : enum_names(rules->queue))
       if (name == order->string()) rules->queue = value;

@@ -39,7 +39,8 @@ enum class FittedTo : std::uint8_t {
   validators,  ///< the time that those which answer need for the ratings and votes of an epoch
 };
 
-/// The advice lists one change for each group of values. A group is a whole setting, or has a name.
+/// Groups the values that are alternatives. The advice lists only the best of a group for each DesignRole. A group is a
+/// whole setting, or has a name.
 using AdviceGroup = std::variant<SettingKey, std::string>;
 
 struct SettingValue {
@@ -52,8 +53,9 @@ struct SettingValue {
   /// A protection helps against faults that may be in none of the runs. So it need not gain anything: a design without
   /// it must be better by its `counted_changes`.
   bool is_protection = false;
-  /// The value is tried once with each of these lists of further values, because some settings only gain together.
-  /// The last values of a list are left out if the config is illegal with them.
+  /// *Companions* are values of other settings that are set along with this one, because some settings only gain
+  /// together. The value is tried once with each of these lists; the default, one empty list, tries it alone. The last
+  /// values of a list are left out if the config is illegal with them.
   std::vector<NamedValues> companions{{}};
   std::vector<std::string_view> relieves{};  ///< the limits that may explain its gain, besides that of its fields
   std::optional<AdviceGroup> group{};        ///< absent: that of its setting
@@ -81,6 +83,7 @@ struct WrittenSize {
 class Draft {
  public:
   Draft(const WrittenSize& size, const ScaleDesign& design) : size_(&size), design_(&design) {}
+  /// Notes the change of a row, so that the rows below see it.
   void add(const Change& change);
 
   [[nodiscard]] const WrittenSize& size() const { return *size_; }
@@ -92,6 +95,7 @@ class Draft {
 
   /// Whether the coordinator hands out shards. Otherwise, the miners hold the data.
   [[nodiscard]] bool has_shards() const;
+  /// Returns the number of shards in a round.
   [[nodiscard]] double shards() const;
   /// Returns the rules of the queue, if there is one. Only `queue`, `chunk` and `heartbeat` follow the rows above.
   [[nodiscard]] std::optional<protocol::DispatchConfig> queue() const;
@@ -118,7 +122,8 @@ struct SettingRow {
 /// Returns the table, with further rows for the fields of this config that name a relief which costs nothing.
 [[nodiscard]] std::vector<SettingRow> settings_of(const WrittenSize& size);
 
-/// Returns a change that sets these JSON pointers together. \param field gives its limit and caution, and is static.
+/// Returns a change that sets these JSON pointers together. A null value, `{}`, removes its key.
+/// \param field is static, and only labels the change: config::becomes("", limit, caution).
 [[nodiscard]] Change set_fields(const config::FieldOptions& field,
                                 std::initializer_list<std::pair<std::string_view, config::Value>> values);
 /// Returns a change of one field, which is empty if the config as written has that value.

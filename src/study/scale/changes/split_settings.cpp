@@ -32,7 +32,7 @@ bool caps_stake(const stake::AllocationConfig& allocation) {
          caps_collateral;
 }
 
-// Returns the change to another weighting, whose weights no speeds multiply.
+// Returns the change to another weighting. It also turns off /allocation/speed, which multiplies the weights by speeds.
 Change other_weighting(const stake::AllocationConfig& allocation, const config::FieldOptions& field,
                        std::string_view name) {
   Change change = set_field<std::string_view>(field, "/allocation/weighting", allocation.weighting.name(), name);
@@ -84,9 +84,9 @@ const tasks::TimingTask::Options* timing_of(const ExperimentConfig& config) {
   return config.task.options_as<tasks::TimingTask::Options>();
 }
 
-// Returns one change with values that belong together. Its path is not that of the shards, because these values make no
-// larger job.
-Change same_job(const config::FieldOptions& field, std::vector<config::Override> set) {
+// Returns one change that divides the same job into other shards, by these values of the task. Its path is "task" and
+// not that of the shards, because the job does not grow.
+Change same_job_with(const config::FieldOptions& field, std::vector<config::Override> set) {
   FieldChange design{.path = {"task"}, .field = &field};
   design.set = std::move(set);
   return {std::move(design)};
@@ -104,7 +104,7 @@ Change batch_in_shards(const ExperimentConfig& config, double shards, const conf
     const double shard_bytes = std::ceil(total_bytes / shards);
     set.push_back({{"task", "shard_size"}, quantity_word(shard_bytes, config::Dimension::size)});
   }
-  return same_job(field, std::move(set));
+  return same_job_with(field, std::move(set));
 }
 
 // Returns the change that splits each shard of the task "synthetic" into parts; empty unless its shards are equal.
@@ -117,8 +117,8 @@ Change finer_synthetic_shards(const tasks::SyntheticTask::Options& task, std::ui
   const std::uint64_t shards = tasks::shards_of(task, miners);
   if (static_cast<double>(shards) * static_cast<double>(parts) > kMaxShards) return {};
 
-  // Give up if a small part would have a fraction of a byte. A shard has whole bytes.
-  const double work = rules.work.constant() / static_cast<double>(parts);
+  // Divide the work and the bytes of a shard. A shard has whole bytes, so give up if a small part has a fraction.
+  const double work = rules.work.constant() / static_cast<double>(parts);  // in seconds if the task has a shard time
   const double bytes = rules.size_bytes.constant() / static_cast<double>(parts);
   if (bytes < kManyBytes && bytes != std::floor(bytes)) return {};
 
@@ -135,7 +135,7 @@ Change finer_synthetic_shards(const tasks::SyntheticTask::Options& task, std::ui
     set.push_back({{"task", "shards_per_miner"}, parts * (shards / miners)});
   }
   if (bytes > 0) set.push_back({{"task", "shard_size"}, quantity_word(bytes, config::Dimension::size)});
-  return same_job(field, std::move(set));
+  return same_job_with(field, std::move(set));
 }
 
 // Returns the change that splits each shard into parts. It is empty for tasks other than "timing" and "synthetic",
@@ -163,11 +163,11 @@ double round_shards(const ExperimentConfig& config, double per_miner) {
 // shards, every miner computes an equal part of the batch, whatever its stake and its speed. With few shards, some
 // miners need no model and send no result.
 SettingValues shards_of_batch(const ExperimentConfig& config) {
-  static const config::FieldOptions kFirst{
+  static const config::FieldOptions kNewShards{
       .relief =
           config::becomes("", kMismatchLimit,
                           "The coordinator then hands out the data, and the batch must have so many micro-batches.")};
-  static const config::FieldOptions kFewer{
+  static const config::FieldOptions kFewerShards{
       .relief = config::becomes("", "large messages", "The smallest miners then get no work.")};
   constexpr std::array kShardsPerMiner{std::pair{kManyShards, 20.0}, std::pair{"4 per miner", 4.0},
                                        std::pair{"1 per miner", 1.0}, std::pair{"0.25 per miner", 0.25},
@@ -180,7 +180,7 @@ SettingValues shards_of_batch(const ExperimentConfig& config) {
     // Try each number with D'Hondt's rule. Other rules now and then give a whole shard to a tiny miner, for which the
     // round must then wait.
     SettingValue value{.name = name,
-                       .change = batch_in_shards(config, shards, written ? kFewer : kFirst),
+                       .change = batch_in_shards(config, shards, written ? kFewerShards : kNewShards),
                        .role = has_single_chunks(config) ? DesignRole::trade_off : DesignRole::setting,
                        .counted_changes = 1 + static_cast<double>(values.size()) / 4,
                        .companions = {{{Setting::rounding, "D'Hondt"}}}};
@@ -213,6 +213,7 @@ bool is_unevenly_divided(const ExperimentConfig& config, const Probe& base) {
   if (config.task.make()->miners_hold_data()) return false;
   const bool is_divided_in_advance = !config.protocol.is_asynchronous() && !config.protocol.dispatch;
   if (!is_divided_in_advance) return false;
+  // Estimate the time of computing under an even load, as the efficient share of a round.
   const double even_s = base.parallel_efficiency.value_or(0) * base.round_s.value_or(0);
   return base.wait_s("wait_compute_s") > kLeastGain * even_s;
 }
@@ -235,12 +236,12 @@ Change equal_shards(const ExperimentConfig& config) {
   // Draw the lengths, and write their mean with the key that the config uses.
   const std::uint64_t shards = tasks::shards_of(*task, config.miner_count());
   const double mean_flop = tasks::draw_lengths(rules, shards, config.seed).work_flop.mean();
-  const double mean_length = mean_flop / rules.flop_per_work;
+  const double mean_length = mean_flop / rules.flop_per_work;  // in the unit of that key
   const char* const key = task->shard_time_s ? "shard_time" : "shard_work";
-  std::vector<config::Override> set{{{"task", key}, with_digits(mean_length, 4)}};
-  // State the number of shards, because the list that is replaced may have given it.
+  std::vector<config::Override> set{{{"task", key}, with_digits(mean_length, /*digits=*/4)}};
+  // State the number of shards too. It may have followed from a list of lengths, which the mean replaces.
   if (!task->shards_per_miner) set.push_back({{"task", "shards"}, shards});
-  return same_job(kEqual, std::move(set));
+  return same_job_with(kEqual, std::move(set));
 }
 
 SettingValues shard_values(const Draft& draft) {
@@ -270,6 +271,7 @@ SettingValues weighting_values(const Draft& draft) {
   static const config::FieldOptions kByStake{.relief = config::becomes("", kMismatchLimit)};
   const stake::AllocationConfig allocation = draft.written().allocation_or_default();
   if (!draft.has_shards() || !allocation.weighting.info().is_built_in) return {};
+  // Try a new weighting alone, and with D'Hondt's rule.
   const std::vector<NamedValues> roundings{{}, {{Setting::rounding, "D'Hondt"}}};
   // List "equal" before "speed". If the miners are equally fast, these two tie, and the earlier one wins.
   SettingValues values{{.name = "stake", .change = other_weighting(allocation, kByStake, "stake"), .is_default = true},
@@ -287,8 +289,8 @@ SettingValues rounding_values(const Draft& draft) {
   static const config::FieldOptions kSystematic{.relief = config::becomes("", kRoundingLimit)};
   const stake::AllocationConfig allocation = draft.written().allocation_or_default();
   if (!draft.has_shards() || !allocation.rule.info().is_built_in) return {};
-  // List D'Hondt's rule first, so that it wins a tie. A few rounds may hide the rare, long round of the random rule.
-  return {{"D'Hondt", dhondt_rule(draft.written())},
+  // List D'Hondt's rule first, so that it wins a tie. A short run may miss the rare long round of the random rule.
+  return {{.name = "D'Hondt", .change = dhondt_rule(draft.written())},
           {.name = "systematic",
            .change = set_field<std::string_view>(kSystematic, "/allocation/type", allocation.rule.name(), "systematic"),
            .is_default = true}};

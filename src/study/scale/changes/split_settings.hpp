@@ -12,6 +12,7 @@ struct ImbalanceLimits {
   Change mismatch;
   Change rounding;
 };
+/// \param base a run of this config.
 [[nodiscard]] ImbalanceLimits imbalance_limits(const experiment::ExperimentConfig& config, const Probe& base);
 
 inline constexpr std::string_view kUnequalShardsLimit = "unequal shards";

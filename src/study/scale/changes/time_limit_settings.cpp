@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lists the settings that are time limits. Each may become longer, or a multiple of the time needed without faults.
+// Lists the settings that are time limits. Each may become longer, or be *fitted*: set to a multiple of the time that
+// is needed without faults.
 #include "stakemine/config/changes.hpp"
 #include "stakemine/consensus/consensus_rule.hpp"
 
@@ -27,20 +28,21 @@ constexpr FittedDeadline kUsualDeadline{kUsualFitted, 4};
 constexpr std::array kFittedDeadlines{FittedDeadline{kShortestFitted, kMinFittedMultiple}, kUsualDeadline,
                                       FittedDeadline{"longest fitted", 10}};
 
-// Returns the multiple of a calm round to which the design has fitted its deadline, if it has.
+// Returns the design's deadline as a multiple of a round without faults; absent if its deadline is not fitted.
 std::optional<double> rounds_of_deadline(const Draft& draft) {
   for (const FittedDeadline& deadline : kFittedDeadlines)
     if (draft.chosen(Setting::deadline) == deadline.name) return deadline.rounds;
   return std::nullopt;
 }
 
+// Returns the change to a fitted time limit. Its target is a multiple of a round, which becomes a time later.
 Change time_limit_in_rounds(std::string_view pointer, double rounds) {
   static const config::FieldOptions kLimit{.dimension = config::Dimension::duration,
                                            .relief = config::falls("the wait for lost work")};
   return {{.path = config::pointer_tokens(pointer), .field = &kLimit, .target = rounds}};
 }
 
-// Returns no values unless the config has this limit.
+// Lists longer values for the time limit at this pointer; none unless the config has that limit.
 SettingValues longer_values_of(const Draft& draft, std::string_view pointer) {
   const Change& reliefs = draft.size().reliefs;
   const auto limit = std::ranges::find(reliefs, config::pointer_tokens(pointer), &FieldChange::path);
@@ -48,7 +50,8 @@ SettingValues longer_values_of(const Draft& draft, std::string_view pointer) {
   return time_limit_values(draft, *limit);
 }
 
-// Returns no values unless the config has this limit. A fitted value comes first, so that it wins a tie.
+// Lists two fitted values and then the longer ones, so that a fitted one wins a tie; none unless the config has this
+// limit.
 SettingValues fitted_and_longer_values(const Draft& draft, std::string_view pointer, const config::FieldOptions& field,
                                        FittedTo fitted_to) {
   const SettingValues longer = longer_values_of(draft, pointer);
@@ -67,7 +70,8 @@ SettingValues fitted_and_longer_values(const Draft& draft, std::string_view poin
   return values;
 }
 
-// Lists the values of a timeout among the keys of the votes. A rule that rates has these keys in the object `quorum`.
+// Lists the values of a timeout of the validators' votes. Its key is in /consensus/quorum if the consensus rule has
+// ratings, and otherwise in /consensus.
 SettingValues timeout_values_of_votes(const Draft& draft, const std::string& key, FittedTo fitted_to) {
   static const config::FieldOptions kTimeout{.dimension = config::Dimension::duration,
                                              .relief = config::falls("time limits")};
@@ -82,7 +86,7 @@ SettingValue no_deadline(const Draft& draft) {
   static const config::FieldOptions kNone{.relief = config::becomes("", "time limits")};
   const protocol::ProtocolConfig& protocol = draft.written().protocol;
   SettingValue none{.name = "off", .change = {}, .is_default = true};
-  if (!protocol.deadline_s) return none;
+  if (!protocol.deadline_s) return none;  // The config as written has this value.
   none.change = set_fields(kNone, {{"/protocol/deadline", {}}}) +
                 set_field<std::uint64_t>(kNone, "/protocol/reassign", protocol.reassign, 0);
   if (draft.queue())
@@ -90,13 +94,15 @@ SettingValue no_deadline(const Draft& draft) {
   return none;
 }
 
-// Each fitted deadline comes with retries: under a long deadline, retries only add further waits, and a shorter
-// deadline alone leaves the work lost. The two are the default under faults, because a rare crash may be in no run.
+// Lists kFittedDeadlines, each with retries as its companion. The two only gain together: under a long deadline,
+// retries add further waits, and a shorter deadline alone leaves the work lost.
 SettingValues fitted_deadlines(const Draft& draft) {
   const experiment::ExperimentConfig& config = draft.written();
   const bool has_retries = draft.has_shards() && draft.chosen(Setting::retries) == "8";
   // A new deadline without retries drops work, as a quorum does.
   const bool may_drop_work = !config.protocol.deadline_s && !has_retries;
+  // Under faults, make the usual deadline the default, and without heartbeats make each a protection. A rare crash may
+  // be in none of the runs.
   const bool waits_for_lost_work = config.faults.can_lose() && !config.protocol.is_asynchronous();
   const bool is_protection = waits_for_lost_work && !config.protocol.has_heartbeats();
   SettingValues values;
@@ -110,7 +116,7 @@ SettingValues fitted_deadlines(const Draft& draft) {
                       .is_protection = is_protection,
                       .companions = {{{Setting::retries, "8"}}},
                       .fitted_to = FittedTo::round});
-    // Let the shorter deadline win a tie. A protection earns its changes, and any other value pays for them.
+    // Make the next, longer deadline lose a tie. The count of a protection is a bonus, and any other is a penalty.
     counted_changes += is_protection ? -kChangesOfNextLimit : kChangesOfNextLimit;
   }
   return values;
@@ -121,6 +127,7 @@ SettingValues fitted_deadlines(const Draft& draft) {
 SettingValues time_limit_values(const Draft& draft, FieldChange limit) {
   SettingValues values;
   if (limit.current <= 0) return values;
+  // Go up from the written limit in steps of round_number(). Ten steps make it ten times as long.
   const int written_step = step_at_most(limit.current);
   double counted_changes = 1;
   for (const int steps : {1, 2, 5, 10}) {
@@ -132,7 +139,7 @@ SettingValues time_limit_values(const Draft& draft, FieldChange limit) {
   // If no update arrives within the written limit, add the value under which they do.
   const Change& lengthened = draft.size().limiting.time_limits;
   const auto long_enough = std::ranges::find(lengthened, limit.path, &FieldChange::path);
-  if (long_enough != lengthened.end()) values.push_back({std::string{kLongEnough}, {*long_enough}});
+  if (long_enough != lengthened.end()) values.push_back({.name = std::string{kLongEnough}, .change = {*long_enough}});
   return values;
 }
 
@@ -140,10 +147,11 @@ SettingValues deadline_values(const Draft& draft) {
   const experiment::ExperimentConfig& config = draft.written();
   const bool has_faults = config.faults.can_lose();
   SettingValues values = longer_values_of(draft, "/protocol/deadline");
-  // An asynchronous round waits for no miner, so a deadline only decides how soon lost work is noticed.
+  // Offer no more in an asynchronous run, unless its deadline serves to notice lost work. Its rounds wait for no miner.
   const bool notices_lost_work = has_faults && config.protocol.deadline_s;
   if (config.protocol.is_asynchronous() && !notices_lost_work) return values;
 
+  // Try the value under which updates arrive together with retries.
   if (!values.empty() && values.back().name == kLongEnough) values.back().companions = {{{Setting::retries, "8"}}};
   if (!has_faults) values.push_back(no_deadline(draft));
   const SettingValues fitted = fitted_deadlines(draft);
@@ -151,8 +159,8 @@ SettingValues deadline_values(const Draft& draft) {
   return values;
 }
 
-// Bound the time of an asynchronous assignment, which doubles whenever it is sent again. Without a bound, a miner that
-// returns from a long absence waits about as long again for work. The bound alone loses more work, so retries come too.
+// Lists bounds for the time limit of an asynchronous assignment, which doubles whenever that is sent again. Without a
+// bound, a miner that returns from a long absence waits about as long again for work.
 SettingValues longest_retry_values(const Draft& draft) {
   static const config::FieldOptions kBound{.dimension = config::Dimension::duration,
                                            .relief = config::shortens("the wait for lost work")};
@@ -161,12 +169,14 @@ SettingValues longest_retry_values(const Draft& draft) {
   SettingValues values = longer_values_of(draft, kPointer);
   if (!config.protocol.is_asynchronous() || !config.protocol.deadline_s || !config.faults.can_lose()) return values;
 
+  // Find the design's deadline: in rounds if it is fitted, and otherwise in seconds. The bound gets the same unit.
   double deadline_s = *config.protocol.deadline_s;
   if (const config::Value* const changed = draft.changed("/protocol/deadline"))
     deadline_s = config::number_in_base_unit(*changed);
-  // Beside a fitted deadline, the bound is in rounds too. Otherwise it is in seconds.
   const std::optional<double> deadline_rounds = rounds_of_deadline(draft);
   const double deadline = deadline_rounds.value_or(deadline_s);
+
+  // Add bounds of four deadlines and of one. A bound alone loses more work, so retries are its companion.
   double counted_changes = 1;
   for (const int deadlines : {4, 1}) {
     const FieldChange bound{.path = config::pointer_tokens(kPointer),
@@ -184,8 +194,8 @@ SettingValues longest_retry_values(const Draft& draft) {
   return values;
 }
 
-// Under faults, offer a fitted wait. Without one, a lost message holds back all updates of its aggregator until the
-// deadline.
+// Lists how long the aggregators of a tree wait for updates: longer, or under faults a fitted time. Without a limit, a
+// lost message holds back all updates of its aggregator until the deadline.
 SettingValues wait_values(const Draft& draft) {
   if (!draft.has_tree()) return {};
   SettingValues values = longer_values_of(draft, "/exchange/wait");
