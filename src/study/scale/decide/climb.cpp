@@ -15,15 +15,16 @@ namespace {
 
 // Returns the sizes that halve the gaps to the next smaller and the next larger size, on a logarithmic scale.
 std::vector<std::uint64_t> middles_around(std::uint64_t nodes, const std::set<std::uint64_t>& sizes) {
-  constexpr double kMinGap = 2;  // The curve is flat at its peak, so a nearer size is just as good.
+  constexpr double kMinRatio = 2;  // The curve is flat at its peak, so a nearer size is just as good.
   const auto centre = sizes.find(nodes);
   STAKEMINE_ASSERT(centre != sizes.end(), "the best size has been tried");
   std::vector<std::uint64_t> middles;
   const auto add_middle = [&](std::uint64_t smaller, std::uint64_t larger) {
     const auto low = static_cast<double>(smaller);
     const auto high = static_cast<double>(larger);
-    const auto middle = static_cast<std::uint64_t>(std::round(with_digits(std::sqrt(low * high), 2)));
-    if (high >= kMinGap * low && !sizes.contains(middle)) middles.push_back(middle);
+    const double geometric_mean = std::sqrt(low * high);
+    const auto middle = static_cast<std::uint64_t>(std::round(with_digits(geometric_mean, 2)));
+    if (high >= kMinRatio * low && !sizes.contains(middle)) middles.push_back(middle);
   };
   if (centre != sizes.begin()) add_middle(*std::prev(centre), nodes);
   if (std::next(centre) != sizes.end()) add_middle(nodes, *std::next(centre));
@@ -42,7 +43,7 @@ ScaleDesign with_value_of_start(ScaleDesign design, const SettingKey& setting, c
 Screened Climb::from(const ScaleDesign& first) {
   Screened best = screening_.screen(first, start_);
   if (vetoes_ == Vetoes::obeyed && screening_.is_vetoed(first)) {
-    // The neighbours of a vetoed design only need to beat the config as written.
+    // Count a vetoed design as no faster than the config as written, so that its neighbours only need to beat that.
     const Screened written = screening_.screen({first.nodes});
     best.penalised_time = std::max(best.penalised_time, written.penalised_time);
   } else if (best.is_usable()) {
@@ -80,20 +81,21 @@ Screened Climb::best_of(const Screened& best, const std::vector<ScaleDesign>& ot
 }
 
 Screened Climb::with_best_values(const Screened& from) {
-  // Try all values side by side, and take the best of all.
+  // Screen each neighbour, which has another value of one setting, and take the best. `tried` has the best first.
   const std::vector<ScreenedNeighbour> tried = screening_.screen_neighbours(from, start_, {DesignRole::setting, role_});
   std::vector<Screened> results;
   for (const auto& [neighbour, result] : tried) results.push_back(result);
   Screened best = best_of(from, std::move(results));
 
-  // Then try to add to it the best value of each setting that has gained alone.
+  // Then try to add to `best` the best value of each setting that has gained alone.
   std::set<SettingKey> added_settings;
   for (const auto& [neighbour, result] : tried) {
     if (result.penalised_time >= from.penalised_time) continue;
-    const bool is_best_of_setting = added_settings.insert(neighbour.step.front().setting).second;
+    const SettingKey& changed_setting = neighbour.step.front().setting;
+    const bool is_best_of_setting = added_settings.insert(changed_setting).second;
     if (!is_best_of_setting) continue;
-    const std::optional<ScaleDesign> both = screening_.menu(from.design.nodes)->with(best.design, neighbour.step);
-    if (both) best = best_of(best, std::vector{*both});
+    const std::optional<ScaleDesign> combined = screening_.menu(from.design.nodes)->with(best.design, neighbour.step);
+    if (combined) best = best_of(best, std::vector{*combined});
   }
   return best;
 }
@@ -118,7 +120,7 @@ Screened Climb::at_best_size(const Screened& from) {
   constexpr double kMaxGainOfFewerNodes = 2;
   Screened best = from;
   const auto screen_size = [&](std::uint64_t nodes) {
-    // Skip a size that is twice as slow even at full efficiency. Its fewer nodes cannot make up for that.
+    // Skip a size that is twice as slow even at full efficiency. A smaller penalty for nodes cannot make up for that.
     if (screening_.min_effective_time(nodes) > kMaxGainOfFewerNodes * best.effective_time) return Screened{};
     return screening_.screen(resized(from.design, nodes), start_);
   };
@@ -128,7 +130,7 @@ Screened Climb::at_best_size(const Screened& from) {
   while (!next_sizes.empty()) {
     tried_sizes.insert(next_sizes.begin(), next_sizes.end());
     best = best_of(best, map_together(next_sizes, screen_size));
-    if (std::isinf(best.penalised_time)) break;
+    if (std::isinf(best.penalised_time)) break;  // No size does useful work.
     next_sizes = middles_around(best.design.nodes, tried_sizes);
   }
   return best;

@@ -11,9 +11,10 @@ namespace stakemine::study {
 
 class Climb {
  public:
+  /// A veto rejects a design whatever its time, for example because it gives a worse model.
   enum class Vetoes : std::uint8_t { ignored, obeyed };
 
-  /// \param role of the designs that it may take.
+  /// \param start against which changes are counted. \param role the last DesignRole that its designs may have.
   Climb(Screening& screening, ScaleDesign start, DesignRole role, Vetoes vetoes)
       : screening_(screening), start_(std::move(start)), role_(role), vetoes_(vetoes) {}
 

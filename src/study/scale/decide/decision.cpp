@@ -20,6 +20,7 @@
 namespace stakemine::study {
 namespace {
 
+// Whether the network has this model, and its coordinator's servers do not grow with the miners.
 template <class Model>
 bool has_fixed_servers(const experiment::ExperimentConfig& config) {
   const auto* const options = config.network.options_as<typename Model::Options>();
@@ -49,7 +50,7 @@ double mean_speed_up_of(std::span<const Probe> runs) {
 
 // Returns the name of the largest group that gets no work, if it is the same in all runs; otherwise an empty name.
 std::string idle_group_in_all(std::span<const Probe> runs, const experiment::ExperimentConfig& config) {
-  const std::optional<double> group = runs.front().idle_group;
+  const std::optional<double> group = runs.front().idle_group;  // an index into the groups of miners
   if (!group) return {};
   const bool is_idle_in_all = std::ranges::count(runs, group, &Probe::idle_group) == std::ssize(runs);
   if (!is_idle_in_all) return {};
@@ -69,13 +70,16 @@ void add_figures_of_promise(const Promise& promise, const experiment::Experiment
   line.throughput = throughput_of(runs);
   line.missed_ratings = mean_of_runs(runs, &Probe::missed_ratings);
   line.idle_group = idle_group_in_all(runs, config);
+
+  // Find the longest run, and a scheduled fault that even this run has not reached.
   for (const Probe& run : runs) line.run_s = std::max(line.run_s, run.time_s);
   line.missed_fault = fault_event_after(config.faults, line.run_s);
 
-  // Leave out the idle share of an asynchronous run, whose rounds have only a few updates.
+  // Add the figures that only some configs have. An asynchronous round has too few updates for an idle share.
   if (!config.protocol.is_asynchronous()) line.idle_share = mean_of_runs(runs, idle_share);
   if (runs.front().cost) line.cost = mean_of_runs(runs, &Probe::cost);
-  if (runs.front().measure != experiment::Measure::time) line.quality = mean_of_runs(runs, &Probe::quality);
+  const bool trains_model = runs.front().measure != experiment::Measure::time;
+  if (trains_model) line.quality = mean_of_runs(runs, &Probe::quality);
   if (has_fixed_hub(config, promise.change)) line.hub_utilisation = mean_of_runs(runs, &Probe::hub_utilisation);
 }
 
@@ -89,7 +93,8 @@ class DecisionSearch {
     const Winner& decided = winners.decision;
     evaluator_.progress().begin(SearchStage::advice);
 
-    // Describe the three winners, and confirm their settings as advice, side by side.
+    // Describe the three winners, and confirm their settings as advice, side by side. `own` is the main line, which
+    // keeps the user's own machines and job.
     DecisionWithAdvice found;
     Decision& decision = found.decision;
     together({
@@ -105,6 +110,7 @@ class DecisionSearch {
     decision.max_rounds = evaluator_.rounds(Length::whole);
     if (study_.options().target_accuracy) decision.stop_when = base_of_size(study_, evaluator_.largest()).stop_when;
     if (!decision.own) {
+      // No design has won. Note whether late ratings explain that.
       decision.misses_all_ratings = misses_all_ratings();
       return found;
     }
@@ -119,9 +125,10 @@ class DecisionSearch {
   }
 
  private:
-  // Runs the winner's settings at any size. If the winner itself has a miniature, the runs of its promise are reused.
+  // Runs the winner's settings at any size, under the seeds of the curve. Returns no runs if they cannot run there.
   [[nodiscard]] std::vector<Probe> on_curve(const Winner& winner, std::uint64_t nodes) {
     if (nodes == winner.design.nodes) {
+      // Reuse the runs of the promise if the network is large.
       if (evaluator_.has_miniature(nodes)) return winner.promise.runs;
       return evaluator_.on_curve(nodes, winner.promise.change);
     }
@@ -179,42 +186,43 @@ class DecisionSearch {
     design.interval = promise.time_s.interval;
     design.is_confirmed = promise.ruling == Ruling::confirmed;
     design.cautions = cautions_of(promise.change, study_.base());
-    const std::optional<std::string>& written = study_.base().stop_when;
-    if (written && study_.options().target_accuracy)
-      design.cautions.push_back(fmt::format("The target replaces your `stop_when`, which was `{}`.", *written));
+    const std::optional<std::string>& stop_when = study_.base().stop_when;
+    if (stop_when && study_.options().target_accuracy)
+      design.cautions.push_back(fmt::format("The target replaces your `stop_when`, which was `{}`.", *stop_when));
     return design;
   }
 
-  // Repeats a promise with TCP, and returns its means if they differ notably. Another size or other settings may depend
-  // on TCP much more than the networks of the curve, whose runs warn of it.
+  // Repeats a promise with TCP, and returns its means if they differ notably.
   std::optional<CurvePoint> with_tcp(const Promise& promise) {
-    constexpr double kNotableChange = 0.1;  // as in the warning of a single run
+    constexpr double kNotableShare = 0.1;  // of the time, as in the warning of a single run
+    // Skip a listed size as written, because its own runs warn of the effect of TCP.
     const bool is_on_curve = promise.change.empty() && std::ranges::count(study_.sizes(), promise.nodes) > 0;
     if (is_on_curve) return std::nullopt;
     const std::optional<config::Override> tcp = added_tcp(study_.base());
-    if (!tcp) return std::nullopt;
+    if (!tcp) return std::nullopt;  // The config has TCP already.
 
-    const Change change = promise.change + change_of_overrides({*tcp});
-    const auto point_if_different = [&](std::uint64_t seeds, double min_change) -> std::optional<CurvePoint> {
+    const Change tcp_change = promise.change + change_of_overrides({*tcp});
+    const auto point_if_different = [&](std::uint64_t seeds, double min_share) -> std::optional<CurvePoint> {
       const auto before = point_of(promise.nodes, evaluator_.beside(promise, promise.change, seeds));
-      const auto after = point_of(promise.nodes, evaluator_.beside(promise, change, seeds));
+      const auto after = point_of(promise.nodes, evaluator_.beside(promise, tcp_change, seeds));
       if (!before || !after) return std::nullopt;
-      const bool has_other_time = std::abs(after->time_s - before->time_s) > min_change * before->time_s;
+      const bool has_other_time = std::abs(after->time_s - before->time_s) > min_share * before->time_s;
       const bool loses_more_work = after->lost_work > before->lost_work + kLeastDifference;
       const bool misses_more_ratings = after->missed_ratings > before->missed_ratings + kLeastDifference;
       if (has_other_time || loses_more_work || misses_more_ratings) return after;
       return std::nullopt;
     };
-    // Run the other seeds only if the first one shows half of a notable change.
-    const bool first_seed_differs = point_if_different(1, kNotableChange / 2).has_value();
+    // Run the other seeds only if the first one shows half of a notable difference.
+    const bool first_seed_differs = point_if_different(1, kNotableShare / 2).has_value();
     if (!first_seed_differs) return std::nullopt;
-    return point_if_different(promise.extent.seeds.count, kNotableChange);
+    return point_if_different(promise.extent.seeds.count, kNotableShare);
   }
 
   // Gives a line the figures that compare it with the config as written, and its curve.
   void compare_with_written(const Winner& winner, DecisionLine& line) {
     const Promise& promise = winner.promise;
     if (promise.change.empty()) {
+      // The winner is the config as written, so only the other sizes are left to compare it with.
       line.side_effects = side_effects_of(designs_, promise, {});
       return;
     }
@@ -267,14 +275,15 @@ class DecisionSearch {
     return all;
   }
 
-  // Returns DecisionWithAdvice::remedies.
+  // Tests the designs to advise, and returns those that pass, by their sizes.
   std::map<std::uint64_t, std::vector<Remedy>> remedies_of(const Winner& decided, const Winner& hardware) {
-    // A winner keeps the change of its promise. Only the winners and the largest size get longer runs.
     const auto confirm = [&](const ScaleDesign& design) {
+      // Confirm a winner with the change of its promise, and with longer runs.
       for (const Winner* const winner : {&decided, &hardware}) {
         if (design == winner->design)
           return remedy_of_design(designs_, design, Evidence::longer_runs, &winner->promise.change);
       }
+      // Among the other designs, only those of the largest size get longer runs.
       const bool is_largest = design.nodes == evaluator_.largest();
       return remedy_of_design(designs_, design, is_largest ? Evidence::longer_runs : Evidence::new_seeds);
     };
@@ -303,7 +312,7 @@ class DecisionSearch {
     return sizes;
   }
 
-  // Returns the listed size with the best model as written, if that is better than the winner's.
+  // Returns the listed size that trains the best model as written, if that model is better than the winner's.
   std::optional<std::uint64_t> size_that_learns_more(const Winner& winner) {
     const bool trains_model = winner.promise.runs.front().measure != experiment::Measure::time;
     if (scorer_.has_target() || !trains_model) return std::nullopt;
@@ -312,6 +321,7 @@ class DecisionSearch {
     for (const std::uint64_t nodes : study_.sizes()) {
       std::vector<Probe> runs = evaluator_.on_curve(nodes, {});
       if (runs.empty() || best_runs.empty()) continue;
+      // learns_less() tells whether the second run of a pair gives the worse model.
       const bool best_learns_less = learns_less(paired_runs(runs, best_runs));
       if (!best_learns_less) continue;
       best_nodes = nodes;
@@ -320,7 +330,8 @@ class DecisionSearch {
     return best_nodes;
   }
 
-  // Compares a winner between the listed sizes with the best of these. Returns nothing with a target.
+  // If the winner's size is not a listed one, compares its throughput with the best that its settings reach at a
+  // listed size. Returns nothing with a target.
   std::optional<PeakSize> peak_of(const Winner& winner) {
     const ScaleDesign& design = winner.design;
     const bool is_listed = std::ranges::count(study_.sizes(), design.nodes) > 0;

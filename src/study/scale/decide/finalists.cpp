@@ -25,8 +25,8 @@ struct ClimbResult {
   std::vector<Screened> seen{};
 };
 
-// A climb may pass through designs that are vetoed. Only if it ends at one is it repeated without them. If that one
-// ends at a vetoed design too, the result has no end.
+// Climbs without regard to vetoes, and once more with them if it has ended at a vetoed design. If the second climb
+// ends at one too, the result has an empty `end`.
 ClimbResult climb_along(Screening& screening, const Route& route, DesignRole role) {
   ClimbResult result{route.start};
   for (const Climb::Vetoes vetoes : {Climb::Vetoes::ignored, Climb::Vetoes::obeyed}) {
@@ -37,6 +37,8 @@ ClimbResult climb_along(Screening& screening, const Route& route, DesignRole rol
     if (!ends_at_veto) break;
     result.end = {};
   }
+
+  // Add the penalty of the start itself, so that climbs from different starts can be compared.
   const double required_gain = required_gain_of_start(route.start);
   result.end.penalised_time *= required_gain;
   for (Screened& candidate : result.seen) candidate.penalised_time *= required_gain;
@@ -49,28 +51,34 @@ Screened at_best_listed_size(Screening& screening, const ScaleDesign& start) {
   return std::ranges::min(sizes, {}, &Screened::penalised_time);
 }
 
-// If a network loses no work, no setting brings it to a target that it misses.
+// Whether a design misses the target although it loses no work. No setting can then bring it there.
 bool cannot_reach_target(Screening& screening, const ScaleDesign& design) {
   const Screened result = screening.screen(design, design);
   const bool misses_target = screening.scorer().has_target() && !result.is_usable();
   return misses_target && mean_of_runs(result.runs, &Probe::loss) == 0;
 }
 
-// Each start climbs from its best size, or from the largest size if none does useful work. Settings may help a size
-// that is overloaded without them, so the last start, which leaves most to choose, climbs from both.
+// Lists the climbs to make. Each start gets up to two: from its best listed size, and from the largest size.
 std::vector<Route> routes_of(Screening& screening) {
   const std::vector<ScaleDesign> starts = starts_of(screening);
   const std::vector<Screened> best_sizes =
       map_together(starts, [&](const ScaleDesign& start) { return at_best_listed_size(screening, start); });
   std::vector<Route> routes;
   for (std::size_t index = 0; index < starts.size(); ++index) {
-    const ScaleDesign& start = starts[index];  // It has the largest size.
+    const ScaleDesign& start = starts[index];
     const Screened& best = best_sizes[index];
-    if (best.is_usable()) routes.push_back({start, best.design});
-    if (cannot_reach_target(screening, start)) continue;
+    // Climb from the best size, if it does useful work.
+    if (best.is_usable()) routes.push_back({.start = start, .first = best.design});
+
+    // Skip the largest size if no setting can help it.
+    const ScaleDesign& at_largest = start;  // starts_of() gives each start the largest size.
+    if (cannot_reach_target(screening, at_largest)) continue;
+
+    // Climb from the largest size if no size does useful work. Settings may also relieve an overloaded size, so always
+    // do so for the last start, to which the most settings apply.
     const bool is_last_start = index + 1 == starts.size();
-    const bool also_tries_largest = is_last_start && best.design != start;
-    if (!best.is_usable() || also_tries_largest) routes.push_back({start, start});
+    const bool also_tries_largest = is_last_start && best.design != at_largest;
+    if (!best.is_usable() || also_tries_largest) routes.push_back({.start = start, .first = at_largest});
   }
   return routes;
 }
@@ -83,13 +91,15 @@ ScaleDesign with_values_keeping_job(SettingMenu& menu, const ScaleDesign& design
 }
 
 // Lists the designs from which the climb with hardware may begin. Each has all hardware at once, because one limit can
-// hide another. One is a star with a queue, because servers may pay only with a queue. The others are a star and a
-// tree, each also with work by speed, because a tree allows no queue.
+// hide another.
 std::vector<ScaleDesign> with_all_hardware(Screening& screening, const ScaleDesign& plain) {
   SettingMenu& menu = *screening.menu(plain.nodes);
+  // Begin with a star, unless the user has written a tree.
   const bool has_written_tree = screening.study().base().exchange.is_tree();
   ScaleDesign star = plain;
   if (!has_written_tree) star = with_values_keeping_job(menu, star, {{Setting::exchange, kHubExchange}});
+
+  // Give the star the most of all hardware but aggregators. The tree gets these too, and allows no queue.
   NamedValues tree_values{{Setting::queue, "none"}};
   for (const NamedValue& value : menu.most_hardware(plain)) {
     if (value.setting == Setting::exchange) {
@@ -99,6 +109,8 @@ std::vector<ScaleDesign> with_all_hardware(Screening& screening, const ScaleDesi
     }
   }
   const ScaleDesign tree = with_values_keeping_job(menu, star, tree_values);
+
+  // Return both, each also with work by speed. Add the star with a queue, because servers may pay only with a queue.
   const NamedValues queue{{Setting::queue, "guided"}, {Setting::backups, "4"}, {Setting::heartbeats, "on"}};
   const NamedValues by_speed{{Setting::rounding, "D'Hondt"}, {Setting::weighting, "speed"}};
   return {with_values_keeping_job(menu, star, queue), star, with_values_keeping_job(menu, star, by_speed), tree,
@@ -108,23 +120,26 @@ std::vector<ScaleDesign> with_all_hardware(Screening& screening, const ScaleDesi
 // Adds hardware to the end of a climb, at its size and at the largest one. Returns an empty result if that gains
 // little.
 ClimbResult climb_with_hardware(Screening& screening, const ClimbResult& plain) {
+  // Collect the designs to begin with. Skip a size whose miners are so busy that hardware cannot gain enough.
   std::vector<ScaleDesign> firsts;
   for (const std::uint64_t nodes : std::set{plain.end.design.nodes, screening.largest()}) {
-    if (screening.menu(nodes) == nullptr) continue;
+    if (screening.menu(nodes) == nullptr) continue;  // The size cannot be run.
     const ScaleDesign design = resized(plain.end.design, nodes);
     const double max_gain = screening.scorer().max_gain(screening.screen(design).runs);
     if (max_gain >= kGainOfFurtherLine)
       std::ranges::copy(with_all_hardware(screening, design), std::back_inserter(firsts));
   }
   if (firsts.empty()) return {};
+
+  // Climb from the best of them, if it gains as much as one change must.
   const std::vector<Screened> results =
       map_together(firsts, [&](const ScaleDesign& first) { return screening.screen(first, plain.start); });
   const Screened best = std::ranges::min(results, {}, &Screened::penalised_time);
   if (kGainPerChange * best.effective_time >= plain.end.effective_time) return {};
-  return climb_along(screening, {plain.start, best.design}, DesignRole::hardware);
+  return climb_along(screening, {.start = plain.start, .first = best.design}, DesignRole::hardware);
 }
 
-// Designs of one kind have the same size, and the same values of the settings that change a network most.
+// Reduces a design to its *kind*: its size, and its changes of the settings that affect a network most.
 ScaleDesign kind_of(const AppliedDesign& applied, std::uint64_t nodes) {
   ScaleDesign kind{nodes};
   for (const auto& [setting, value] : applied.entries) {
@@ -134,7 +149,7 @@ ScaleDesign kind_of(const AppliedDesign& applied, std::uint64_t nodes) {
   return kind;
 }
 
-// Collects the finalists of one line. A design enters once, with the best time that its starts give it.
+// Collects the usable designs that have one role.
 class FinalistList {
  public:
   FinalistList(Screening& screening, DesignRole role) : screening_(screening), role_(role) {}
@@ -145,6 +160,7 @@ class FinalistList {
         candidates_.push_back(candidate);
   }
 
+  // Sorts the designs by their penalised times. Of those that give the same config, it keeps only the best.
   [[nodiscard]] std::vector<Screened> best_first() const {
     std::vector<Screened> ranked = candidates_;
     std::ranges::stable_sort(ranked, {}, &Screened::penalised_time);
@@ -187,7 +203,7 @@ std::vector<Screened> ends_of(const std::vector<ClimbResult>& climbs) {
   return ends;
 }
 
-// Returns one design, or none.
+// Returns the first of the ranked designs that meets a condition, or an empty list.
 std::vector<Screened> best_where(Screening& screening, const std::vector<Screened>& ranked,
                                  const std::function<bool(const AppliedDesign&)>& holds) {
   for (const Screened& candidate : ranked)
@@ -199,7 +215,7 @@ bool is_as_written(const AppliedDesign& applied) {
   return applied.change.empty();
 }
 
-// A queue or a tree may fit into the memory only as a miniature, so further hardware also races without both.
+// Whether a design has no queue, and keeps the written exchange.
 bool is_plain_star(const AppliedDesign& applied) {
   const auto changes_exchange = [](const AppliedDesign::Entry& entry) {
     return entry.setting == Setting::exchange && !entry.value.change.empty();
@@ -207,7 +223,7 @@ bool is_plain_star(const AppliedDesign& applied) {
   return !applied.has_queue && std::ranges::none_of(applied.entries, changes_exchange);
 }
 
-// The standard designs are added to each start, at the listed sizes and at that of the climbs' best design.
+// Lists the bases of the standard designs: each start, at the listed sizes and at the size of the best ranked design.
 std::vector<StandardBase> bases_among_sizes(Screening& screening, const std::vector<Screened>& ranked) {
   const std::span<const std::uint64_t> listed = screening.study().sizes();
   std::set<std::uint64_t> sizes(listed.begin(), listed.end());
@@ -218,11 +234,11 @@ std::vector<StandardBase> bases_among_sizes(Screening& screening, const std::vec
   return bases;
 }
 
-// With more hardware, they are added to the best design of its climb, which is the last one.
+// Returns the best ranked design as the only base of the standard designs. The last climb is the one with hardware.
 std::vector<StandardBase> bases_with_hardware(const std::vector<ClimbResult>& climbs,
                                               const std::vector<Screened>& ranked) {
   if (ranked.empty()) return {};
-  return {{ranked.front().design, climbs.back().start}};
+  return {{.design = ranked.front().design, .start = climbs.back().start}};
 }
 
 std::vector<Screened> finalists_of(Screening& screening, const std::vector<ClimbResult>& climbs, DesignRole role) {
@@ -233,6 +249,7 @@ std::vector<Screened> finalists_of(Screening& screening, const std::vector<Climb
   field.add(best_where(screening, ranked, is_as_written));
   field.add(best_where(screening, ranked, &AppliedDesign::has_queue));
   if (role == DesignRole::hardware) {
+    // Add a plain star, because a queue or a tree may not fit into the memory at the real size.
     field.add(best_where(screening, ranked, is_plain_star));
     field.add(standard_designs(screening, bases_with_hardware(climbs, ranked), role));
   } else {
@@ -244,10 +261,11 @@ std::vector<Screened> finalists_of(Screening& screening, const std::vector<Climb
 }  // namespace
 
 Finalists find_finalists(Screening& screening) {
-  if (screening.menu(screening.largest()) == nullptr) return {};
+  if (screening.menu(screening.largest()) == nullptr) return {};  // The largest size cannot be run.
   const auto climb_settings = [&](const Route& route) { return climb_along(screening, route, DesignRole::setting); };
   std::vector<ClimbResult> climbs = map_together(routes_of(screening), climb_settings);
 
+  // Add one climb with hardware, from the best end. A climb without an end has a design of 0 nodes.
   const auto time_at_end = [](const ClimbResult& climb) { return climb.end.penalised_time; };
   const auto best = std::ranges::min_element(climbs, {}, time_at_end);
   const bool has_end = best != climbs.end() && best->end.design.nodes > 0;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Climbs from each start (starts.hpp), and names the designs that then race (judge/race.hpp). The climbs only propose:
-/// the standard designs (standard_designs.hpp) race whatever they have found.
+/// the standard designs (standard_designs.hpp) race whatever they have found. A *start* is a set of settings against
+/// which a climb counts its changes. The *penalised time* of a design is its effective time, multiplied by the gain
+/// that its changes and its nodes must bring (judge/score.hpp).
 #pragma once
 
 #include "study/scale/evaluate/screening.hpp"

@@ -20,15 +20,15 @@ bool is_of_time(const Harm& harm) {
   return harm.figure == "round_s";
 }
 
-// Lists the figures other than the time in which `runs` are clearly worse than those of the same size and seeds.
+// Lists the figures other than the time in which `runs` are clearly worse than `rival`.
+// Both have the same size and seeds.
 std::vector<Harm> harms_beside_time(std::span<const Probe> runs, std::span<const Probe> rival) {
   std::vector<Harm> harms = harms_of(figures_of_probes(runs), figures_of_probes(rival), RivalKind::unchanged);
   std::erase_if(harms, is_of_time);
   return harms;
 }
 
-// Returns the runs of a listed size as written. They have been made before: those of the curve, or with a target those
-// of the climb.
+// Returns runs of a listed size as written that exist already: with a target those of the screening, else of the curve.
 std::vector<Probe> runs_as_written(Designs& designs, std::uint64_t nodes) {
   Evaluator& evaluator = designs.evaluator();
   if (evaluator.scorer().has_target()) return designs.screen({nodes}).runs;
@@ -49,12 +49,12 @@ std::vector<HarmAgainstSize> harms_against_other_sizes(Designs& designs, const P
     runs_of_sizes.push_back(std::move(runs));
   }
 
-  // Compare the promise with them. The figures refer to the runs in `runs_of_sizes`.
+  // Compare the promise with them. `rivals` holds views into `runs_of_sizes`.
   std::vector<FiguresOfRuns> rivals;
   for (const std::vector<Probe>& runs : runs_of_sizes) rivals.push_back(figures_of_probes(runs));
   std::vector<HarmAgainstSize> harms;
-  for (const auto& [harm, rival] : largest_harms(figures_of_probes(promise.runs), rivals))
-    if (!is_of_time(harm)) harms.push_back({harm, sizes[rival]});
+  for (const auto& [harm, rival_index] : largest_harms(figures_of_probes(promise.runs), rivals))
+    if (!is_of_time(harm)) harms.push_back({harm, sizes[rival_index]});
   return harms;
 }
 
@@ -88,7 +88,7 @@ SideEffects side_effects_of(Designs& designs, const Promise& promise, std::span<
   SideEffects effects;
   effects.harms = harms_beside_time(promise.runs, written);
 
-  // Find the benefits as the harms of the config as written, and put its means first again.
+  // Find the benefits by the reverse comparison. Swap their means, so that `before` is the config as written again.
   effects.benefits = harms_beside_time(written, promise.runs);
   for (Harm& benefit : effects.benefits) std::swap(benefit.mean.before, benefit.mean.after);
 

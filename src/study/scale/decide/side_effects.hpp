@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Compares a winner of `scale` with the config as written, in all but its time. It vetoes nothing.
+/// Compares a winner of `scale` with the config as written, in all but its time. It vetoes nothing. A winner's
+/// *promise* holds its runs under new seeds. A *harm* is a figure that is clearly worse than in other runs.
 #pragma once
 
 #include "study/scale/evaluate/designs.hpp"

@@ -10,16 +10,19 @@
 namespace stakemine::study {
 namespace {
 
+// Adds retries and fitted time limits to a design, if faults can lose work. A fitted limit is a multiple of a round.
 ScaleDesign with_protection(Screening& screening, const ScaleDesign& design) {
   if (!screening.study().base().faults.can_lose()) return design;
   SettingMenu& menu = *screening.menu(design.nodes);
   const NamedValue retries{Setting::retries, "8"};
   const NamedValues of_star{retries, {Setting::deadline, kShortestFitted}};
-  // An aggregator must stop waiting well before the deadline, or one crash loses the work of all its miners.
+  // In a tree, make the deadline longer than an aggregator's wait, or one crash loses the work of all its miners.
   const NamedValues of_tree{retries, {Setting::deadline, kUsualFitted}, {Setting::wait, kShortestFitted}};
   return menu.with(design, menu.apply(design).has_tree ? of_tree : of_star).value_or(design);
 }
 
+// Screens a base with these values. The result is empty if the size cannot be run, or if the design is illegal or has
+// another role.
 Screened screen_on_base(Screening& screening, const NamedValues& values, const StandardBase& base, DesignRole role) {
   constexpr double kMaxCountedChanges = 3;
   SettingMenu* const menu = screening.menu(base.design.nodes);
@@ -29,10 +32,10 @@ Screened screen_on_base(Screening& screening, const NamedValues& values, const S
   if (!design || menu->apply(*design).role != role) return {};
   Screened result = screening.screen(*design, base.start);
 
-  // Count at most three of its changes, because a winner gives back the settings that it does not need. Otherwise a
-  // slower rival could win only because it has fewer changes.
-  const double gain_of_base = menu->required_gain(protected_base, base.start);
-  const double max_required_gain = gain_of_base * std::pow(kGainPerChange, kMaxCountedChanges);
+  // Cap the penalty at that of the base and three changes, so that no slower rival wins only by having fewer changes.
+  // A winner later drops the changes that it does not need.
+  const double required_gain_of_base = menu->required_gain(protected_base, base.start);
+  const double max_required_gain = required_gain_of_base * std::pow(kGainPerChange, kMaxCountedChanges);
   result.penalised_time = std::min(result.penalised_time, result.effective_time * max_required_gain);
   result.penalised_time *= required_gain_of_start(base.start);
   return result;
@@ -51,6 +54,7 @@ Screened work_by_speed(Screening& screening, std::span<const StandardBase> bases
   NamedValues with_dhondt = by_speed;
   with_dhondt.push_back({Setting::rounding, "D'Hondt"});
   Screened best = on_best_base(screening, with_dhondt, bases, role);
+  // Do without D'Hondt's rule if its ties make the result depend on the order of the groups.
   if (best.is_usable() && screening.depends_on_order(best.design))
     return on_best_base(screening, by_speed, bases, role);
   return best;

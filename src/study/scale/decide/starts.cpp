@@ -14,12 +14,14 @@ std::vector<ScaleDesign> starts_of(Screening& screening) {
   STAKEMINE_ASSERT(menu != nullptr, "the largest size has a result");
   const ScaleDesign defaults = menu->with_defaults(written);
   std::vector<ScaleDesign> starts{written, defaults};
+  // If the miners hold the data, the job has no shards. Add a start that divides it into some.
   if (screening.study().base().task.make()->miners_hold_data()) {
     const std::optional<ScaleDesign> sharded =
         menu->with(defaults, {{Setting::shards, kManyShards}, {Setting::rounding, "D'Hondt"}});
     if (sharded) starts.push_back(menu->with_defaults(*sharded));
   }
 
+  // Drop the starts that give the same config as an earlier one.
   std::vector<ScaleDesign> distinct;
   std::set<std::string> known_configs;
   for (const ScaleDesign& start : starts) {
@@ -30,7 +32,7 @@ std::vector<ScaleDesign> starts_of(Screening& screening) {
 }
 
 double required_gain_of_start(const ScaleDesign& start) {
-  constexpr double kChangesOfOtherStart = 1.25;
+  constexpr double kChangesOfOtherStart = 1.25;  // a little more than one, so that it loses the tie
   const bool is_written = start.values.empty();
   return is_written ? 1 : std::pow(kGainPerChange, kChangesOfOtherStart);
 }

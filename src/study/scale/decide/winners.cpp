@@ -14,6 +14,8 @@
 namespace stakemine::study {
 namespace {
 
+constexpr double kNoRequiredGain = 1;
+
 std::uint64_t rounds_of_race(Designs& designs, std::span<const Screened> field) {
   std::vector<SizedChange> changes;
   for (const Screened& finalist : field)
@@ -22,20 +24,24 @@ std::uint64_t rounds_of_race(Designs& designs, std::span<const Screened> field) 
   return designs.evaluator().rounds_of_race(changes);
 }
 
+// Prepares a finalist for a race, with a function that runs it at its real size.
 Entrant entrant_of(Designs& designs, const Screened& finalist, double required_gain, std::uint64_t rounds) {
   STAKEMINE_ASSERT(!finalist.runs.empty(), "a finalist has been screened");
   const auto run = [&designs, design = finalist.design, rounds](std::uint64_t seeds) {
     const std::optional<Change> change = designs.change_of(design);
-    if (!change) return std::vector<Probe>{};
+    if (!change) return std::vector<Probe>{};  // The design cannot be simulated.
     std::vector<Probe> runs = designs.evaluator().race_runs(design.nodes, *change, rounds, seeds);
-    designs.offer(design, runs);
+    designs.offer(design, runs);  // for the display of the progress
     return runs;
   };
-  const double messages = static_cast<double>(rounds) * finalist.runs.front().messages;
-  return {required_gain, finalist.runs, run, designs.evaluator().seeds_of_lap(messages)};
+  const double messages_of_run = static_cast<double>(rounds) * finalist.runs.front().messages;
+  return {.required_gain = required_gain,
+          .screened = finalist.runs,
+          .run = run,
+          .seeds_of_lap = designs.evaluator().seeds_of_lap(messages_of_run)};
 }
 
-// Tests only the winner for a veto. If it has one, the race is repeated without it.
+// Returns the winner of a race. If it is vetoed, the race is repeated without it.
 std::optional<Screened> race_among(Designs& designs, std::vector<Screened> field, std::uint64_t rounds) {
   for (;;) {
     std::vector<Entrant> entrants;
@@ -48,10 +54,10 @@ std::optional<Screened> race_among(Designs& designs, std::vector<Screened> field
   }
 }
 
-// Whether faults have struck the first lap of the winner. The race of a large network has few seeds, so there they must
-// also be frequent enough to strike each run of the miniature.
+// Whether faults have struck the first lap of the winner. \param entrant the winner, as it races.
 bool has_shown_effect_of_faults(Designs& designs, const Screened& winner, const Entrant& entrant) {
   const auto is_struck = [](const Probe& run) { return has_observed_faults({&run, 1}); };
+  // A large network races under few seeds, so also require that faults have struck each run of its miniature.
   const bool is_large_network = designs.evaluator().has_miniature(winner.design.nodes);
   if (is_large_network && !std::ranges::all_of(winner.runs, is_struck)) return false;
   return has_observed_faults(entrant.run(kSeedsOfLap));
@@ -60,38 +66,42 @@ bool has_shown_effect_of_faults(Designs& designs, const Screened& winner, const 
 // Returns the winner with one setting as written, if that wins a race against the winner itself.
 std::optional<Screened> without_change(Designs& designs, const Screened& winner, const AppliedDesign::Entry& entry,
                                        std::uint64_t rounds) {
+  // Screen the design without this value. It must stay in the same line of the answer.
   ScaleDesign design = winner.design;
   design.values.erase(entry.setting);
   if (designs.applied(design).role != designs.applied(winner.design).role) return std::nullopt;
   Screened simpler = designs.screen(design);
   if (!simpler.is_usable()) return std::nullopt;
 
-  // The change must bring its gain, unless it is a protection. A fitted deadline loses this right once runs have shown
-  // the effect of the faults.
+  // Require the usual gain of the change. A *protection* against faults may be an exception.
   Entrant with_change = entrant_of(designs, winner, kGainPerChange, rounds);
-  Entrant as_written = entrant_of(designs, simpler, 1, rounds);
+  Entrant as_written = entrant_of(designs, simpler, kNoRequiredGain, rounds);
   const SettingValue& value = entry.value;
-  const bool is_fitted_protection = value.is_protection && value.fitted_to == FittedTo::round;
-  if (is_fitted_protection && has_shown_effect_of_faults(designs, winner, with_change)) {
+  const bool is_protective_deadline = value.is_protection && value.fitted_to == FittedTo::round;
+  if (is_protective_deadline && has_shown_effect_of_faults(designs, winner, with_change)) {
+    // The runs show what the deadline is worth, so it must gain like any change. Race with full laps.
     with_change.seeds_of_lap = kSeedsOfLap;
     as_written.seeds_of_lap = kSeedsOfLap;
   } else if (value.is_protection) {
+    // The runs may lack the faults, so the protection stays even if it is a little slower.
     with_change.required_gain = std::pow(kGainPerChange, -value.counted_changes);
   }
 
+  // Race the two, unless the simpler design has clearly lost in its screening.
   if (has_lost_screening(as_written, with_change, designs.scorer())) return std::nullopt;
-  const bool simpler_wins = race(std::array{with_change, as_written}, designs.scorer()) == 1U;
+  constexpr std::size_t kIndexOfSimpler = 1;
+  const bool simpler_wins = race(std::array{with_change, as_written}, designs.scorer()) == kIndexOfSimpler;
   if (!simpler_wins || designs.is_vetoed(design)) return std::nullopt;
   return simpler;
 }
 
-// Puts settings back to their written values until each remaining one is needed. It begins at the end of the table,
-// where the settings are that depend on others.
+// Puts settings back to their written values until each remaining one is needed.
 ScaleDesign with_fewest_changes(Designs& designs, Screened winner, std::uint64_t rounds) {
   for (;;) {
     const ScaleDesign before = winner.design;
+    // Go backwards, because a setting depends on those before it.
     for (const AppliedDesign::Entry& entry : std::views::reverse(designs.applied(before).entries)) {
-      if (entry.value.change.empty()) continue;
+      if (entry.value.change.empty()) continue;  // It has the written value.
       std::optional<Screened> simpler = without_change(designs, winner, entry, rounds);
       if (simpler) winner = std::move(*simpler);
     }
@@ -99,17 +109,21 @@ ScaleDesign with_fewest_changes(Designs& designs, Screened winner, std::uint64_t
   }
 }
 
-// Measures the promise of a design. If the design can be the decision, the progress shows it as the best one.
-Winner promised(Designs& designs, const ScaleDesign& design) {
+// Runs a design under new seeds, and returns it as a winner with that promise.
+Winner measure_winner(Designs& designs, const ScaleDesign& design) {
   Evaluator& evaluator = designs.evaluator();
   const std::optional<Change> change = designs.change_of(design);
-  if (!change) return {};
-  const bool is_decision = designs.applied(design).role == DesignRole::setting;
-  if (is_decision) evaluator.progress().begin(SearchStage::promise);
+  if (!change) return {};  // The design cannot be simulated.
+  const bool changes_only_settings = designs.applied(design).role == DesignRole::setting;
+  if (changes_only_settings) evaluator.progress().begin(SearchStage::promise);
   Winner winner{design, evaluator.promise(design.nodes, *change)};
   winner.effective_time = designs.scorer().effective_time(winner.promise.runs);
-  if (is_decision && winner.exists() && evaluator.has_all_runs())
-    evaluator.progress().offer(0, design_of_runs(evaluator, design.nodes, winner.promise.change, winner.promise.runs));
+
+  // Show a winner of the main line as the best design so far, unless an interruption has left runs missing.
+  constexpr double kUnbeatableTime = 0;
+  if (changes_only_settings && winner.exists() && evaluator.has_all_runs())
+    evaluator.progress().offer(kUnbeatableTime,
+                               design_of_runs(evaluator, design.nodes, winner.promise.change, winner.promise.runs));
   return winner;
 }
 
@@ -125,59 +139,61 @@ RaceResult race_of(Designs& designs, const std::vector<Screened>& finalists) {
 
 Winner winner_of(Designs& designs, const RaceResult& result) {
   if (!result.best) return {};
-  return promised(designs, with_fewest_changes(designs, *result.best, result.rounds));
+  return measure_winner(designs, with_fewest_changes(designs, *result.best, result.rounds));
 }
 
-// A run that fails or diverges may leave no winner. The listed sizes as written need no evidence, so the best one whose
-// runs all succeed is then the decision.
+// Returns the winner of the main line.
 Winner decision_of(Designs& designs, const RaceResult& result) {
   Winner winner = winner_of(designs, result);
   if (winner.exists()) return winner;
+
+  // A run that fails or diverges may leave no winner. Fall back on the best listed size as written whose runs succeed.
   const auto screen_as_written = [&](std::uint64_t nodes) { return designs.screen(ScaleDesign{nodes}); };
   std::vector<Screened> sizes = map_together(designs.study().sizes(), screen_as_written);
   std::ranges::stable_sort(sizes, {}, &Screened::penalised_time);
   for (const Screened& size : sizes) {
-    if (size.is_usable()) winner = promised(designs, size.design);
+    if (size.is_usable()) winner = measure_winner(designs, size.design);
     if (winner.exists()) break;
   }
   return winner;
 }
 
 double time_in_first_lap(Designs& designs, const Screened& finalist, std::uint64_t rounds) {
-  const Entrant entrant = entrant_of(designs, finalist, 1, rounds);
+  const Entrant entrant = entrant_of(designs, finalist, kNoRequiredGain, rounds);
   return designs.scorer().effective_time(entrant.run(entrant.seeds_of_lap));
 }
 
-// The line with more hardware is printed only if it gains enough. So its race is given up if no entrant comes near that
-// gain in the first lap.
+// Races the finalists that add hardware. \param of_settings the race for the main line.
 Winner winner_with_hardware(Designs& designs, const std::vector<Screened>& finalists, const RaceResult& of_settings) {
   if (finalists.empty()) return {};
+  // Give up if, in the first lap, no finalist comes near the gain that a further line needs over the main line.
   if (of_settings.best) {
     const std::uint64_t rounds = rounds_of_race(designs, finalists);
     const std::vector<double> times =
         map_together(finalists, [&](const Screened& finalist) { return time_in_first_lap(designs, finalist, rounds); });
     const double gain = time_in_first_lap(designs, *of_settings.best, of_settings.rounds) / std::ranges::min(times);
-    if (kGainPerChange * gain < kGainOfFurtherLine) return {};
+    const double hoped_gain = kGainPerChange * gain;  // with a small allowance for chance
+    if (hoped_gain < kGainOfFurtherLine) return {};
   }
   return winner_of(designs, race_of(designs, finalists));
 }
 
-// Drops the hardware that has shown less than half of the gain that its line needs, on a logarithmic scale. New seeds
-// may add to a gain, but hardly that much.
+// Drops the finalists with hardware that gain too little over the best finalist without it.
 void drop_weak_hardware(Finalists& finalists) {
   if (finalists.settings.empty()) return;
   const double time_without = finalists.settings.front().effective_time;
-  std::erase_if(finalists.hardware, [&](const Screened& finalist) {
-    return std::sqrt(kGainOfFurtherLine) * finalist.effective_time > time_without;
-  });
+  // Require only the square root of the gain that a further line needs, because new seeds may add to a gain.
+  const double min_gain = std::sqrt(kGainOfFurtherLine);
+  std::erase_if(finalists.hardware,
+                [&](const Screened& finalist) { return min_gain * finalist.effective_time > time_without; });
 }
 
 }  // namespace
 
 std::optional<ScaleDesign> best_trade_off(Designs& designs, const Winner& winner) {
   if (!winner.exists()) return std::nullopt;
-  // Collect the trade-offs that gain enough, beside the winner, its settings at the largest size, and that size as
-  // written.
+  // Collect the neighbours of three bases that gain enough over the winner. The bases are the winner, its settings at
+  // the largest size, and that size as written.
   const double wanted_time = designs.screen(winner.design).effective_time / kGainOfFurtherLine;
   const std::set bases{winner.design, resized(winner.design, designs.largest()), ScaleDesign{designs.largest()}};
   const RoleRange roles{DesignRole::trade_off, DesignRole::levelling};
@@ -186,7 +202,7 @@ std::optional<ScaleDesign> best_trade_off(Designs& designs, const Winner& winner
     const Screened base = designs.screen(design);
     if (!base.is_usable()) continue;
     const double min_gain = base.effective_time / wanted_time;
-    for (const auto& [neighbour, result] : designs.screen_neighbours(base, {}, roles, min_gain))
+    for (const auto& [neighbour, result] : designs.screen_neighbours(base, /*start=*/{}, roles, min_gain))
       if (result.effective_time < wanted_time) candidates.push_back(result);
   }
 
@@ -211,13 +227,14 @@ Winners choose_winners(Designs& designs) {
   const auto choose_decision_and_trade_off = [&] {
     winners.decision = decision_of(designs, race_of_settings);
     const std::optional<ScaleDesign> trade_off = best_trade_off(designs, winners.decision);
-    if (trade_off) winners.trade_off = promised(designs, *trade_off);
+    if (trade_off) winners.trade_off = measure_winner(designs, *trade_off);
   };
   const auto choose_hardware = [&] {
     winners.hardware = winner_with_hardware(designs, finalists.hardware, race_of_settings);
   };
   together({choose_decision_and_trade_off, choose_hardware});
 
+  // Drop a further line that gains too little over the decision.
   for (Winner* const further : {&winners.hardware, &winners.trade_off}) {
     const bool gains_little = kGainOfFurtherLine * further->effective_time > winners.decision.effective_time;
     if (gains_little) *further = {};

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Chooses the designs with which `scale` ends. The finalists (finalists.hpp) race, each winner gives back the changes
-/// that gain nothing, and the judge confirms what remains.
+/// that gain nothing, and the judge confirms what remains. A race adds seeds in *laps* (judge/race.hpp). The
+/// *required gain* of a design is the factor by which it must be faster to be worth its changes (judge/score.hpp).
 #pragma once
 
 #include "study/scale/evaluate/designs.hpp"
@@ -12,7 +13,7 @@ namespace stakemine::study {
 
 struct Winner {
   ScaleDesign design{};
-  Promise promise{};
+  Promise promise{};                 ///< its runs under new seeds, on which the reported time rests
   double effective_time = INFINITY;  ///< of the promise
 
   [[nodiscard]] bool exists() const { return std::isfinite(effective_time); }
@@ -20,14 +21,15 @@ struct Winner {
 
 /// Holds a winner for each line of the answer.
 struct Winners {
-  Winner decision;
-  Winner hardware;
-  Winner trade_off;
+  Winner decision;   ///< the main line, which changes only the size and the settings (DesignRole::setting)
+  Winner hardware;   ///< a further line, which adds servers, aggregators or shared links
+  Winner trade_off;  ///< a further line, which changes the job or upgrades the weakest machines
 };
 
 [[nodiscard]] Winners choose_winners(Designs& designs);
 
-/// Finds the best of the values that do not race, alone or added to those of a winner.
+/// Finds the best design with one trade-off or upgrade, alone or added to a winner. Returns nothing unless it gains
+/// enough over the winner for a further line.
 [[nodiscard]] std::optional<ScaleDesign> best_trade_off(Designs& designs, const Winner& winner);
 
 }  // namespace stakemine::study
