@@ -29,6 +29,7 @@ Comparison Comparison::in_miniature() const {
 
 Comparison Comparison::in_short_runs() const {
   Comparison quick = in_miniature();
+  // Keep the written length unless the short runs really have fewer rounds.
   if (evaluator_->rounds(Length::timing) < evaluator_->rounds(Length::written)) quick.length_ = Length::timing;
   return quick;
 }
@@ -43,7 +44,7 @@ double Comparison::gain(const Change& change) const {
   if (!before || !after || !has_not_failed(*before, *after)) return 0;
   const std::array pair{ProbePair{*before, *after}};
   if (loses_work(pair)) return 0;
-  // Compare what the models learn only in runs with the config's rounds.
+  // Reject a new design that gives a worse model. Only runs with the config's rounds can show that.
   const bool may_harm_model = length_ == Length::written && changes_design(change);
   if (may_harm_model && learns_less(pair)) return 0;
   return compare(*before, *after).gain;
@@ -91,7 +92,8 @@ double Comparison::saved_share(const Change& change, const Change& complete) con
 }
 
 std::optional<FieldChange> Comparison::lengthened(FieldChange time_limit) const {
-  constexpr int kMaxAddedSteps = 40;  // Ten steps of round_number() are a factor of ten.
+  // round_number() turns a step into a value of the series 1, 1.25, ..., in which ten steps are a factor of ten.
+  constexpr int kMaxAddedSteps = 40;
   if (!is_stalled() || time_limit.current <= 0) return std::nullopt;
 
   // Test whether the longest value helps at all.

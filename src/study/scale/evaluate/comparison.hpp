@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Compares a network of one size with the same network after a change.
+/// Compares a network of one size with the same network after a change. A *miniature* is a shrunken copy of a large
+/// network (miniature.hpp). A *gain* is the factor by which a change makes a network faster.
 #pragma once
 
 #include "study/scale/evaluate/evaluator.hpp"
@@ -35,7 +36,7 @@ class Comparison {
   [[nodiscard]] std::optional<SpeedFactor> first_factor(const Change& change) const;
   /// Absent if the size has no miniature, or if that has no factor.
   [[nodiscard]] std::optional<Preview> preview(const Change& change) const;
-  /// The share of the time that the better of the two changes saves.
+  /// The share of the time that the better of the two changes saves. A change without a result saves nothing.
   [[nodiscard]] double saved_share(const Change& change, const Change& complete) const;
   /// Returns the shortest of a few longer values of a time limit under which as many updates arrive as under the
   /// longest. It is absent unless the network is stalled, and a longer value helps.

@@ -19,19 +19,19 @@ constexpr std::uint64_t kMaxSeedsOfPromise = 320;
 // So many seeds still give a useful interval.
 constexpr std::uint64_t kMinSeedsOfPromise = 3;
 
-// Whether the field is a time limit whose value is not fixed by FieldChange::set.
+// Whether the field is a time limit whose `target` decides its value. A field with a `set` has fixed values instead.
 bool can_be_lengthened(const FieldChange& field) {
   return is_time_limit(field) && field.set.empty();
 }
 
-// Returns the time that each run adds to the promise: that of its rounds, or that to the target.
+// Returns one time for each run. Their mean is the promised time: that of a round, or that to the target.
 std::vector<Observation> promised_times(const Promise& promise, const Scorer& scorer) {
   const auto runs = static_cast<double>(promise.runs.size());
   const auto successes = static_cast<double>(promise.reached);
   std::vector<Observation> times_s;
   for (const Probe& run : promise.runs) {
     double time_s = run.round_s.value_or(0);
-    // Share the time of the runs that miss the target among those that reach it.
+    // With a target, scale the times, so that their mean is the total time divided by the successes.
     if (scorer.has_target()) time_s = run.time_s * runs / successes;
     const std::size_t seed = times_s.size();
     times_s.push_back({time_s, seed, run.facts});
@@ -52,14 +52,16 @@ Sample sample_of_promise(Promise& promise, const Scorer& scorer) {
   const auto reaches_target = [](const Probe& run) { return run.time_to_target_s.has_value(); };
   promise.reached = static_cast<std::uint64_t>(std::ranges::count_if(promise.runs, reaches_target));
   const std::vector<Observation> times_s = promised_times(promise, scorer);
-  promise.time_s = estimate_figure({FigureKind::plain, {0, INFINITY}}, times_s);
+  const Estimator of_positive_mean{FigureKind::plain, {0, INFINITY}};
+  promise.time_s = estimate_figure(of_positive_mean, times_s);
 
+  // Give each run as its margin how far it stays below 125 % of the mean. The judge tests the interval of the margins.
   Sample sample;
   const double mean_s = promise.time_s.value;
   Constraint is_narrow{.holds = true, .slack = kMaxRelativeWidth * mean_s};
   for (const Observation& time_s : times_s) {
     is_narrow.margins.push_back((1 + kMaxRelativeWidth) * mean_s - time_s.value);
-    sample.runs.push_back(time_s.run);
+    sample.runs.push_back(time_s.run);  // the facts of that run
   }
 
   // Ask for more seeds until the interval is within 5 %, as long as they are affordable.
@@ -71,39 +73,42 @@ Sample sample_of_promise(Promise& promise, const Scorer& scorer) {
 
   // Let a missed target count only when no more seeds are asked for.
   const bool misses_target = scorer.has_target() && promise.reached != seeds;
-  sample.constraints = {is_narrow, {.holds = needs_more || !misses_target}};
+  sample.constraints = {is_narrow, Constraint{.holds = needs_more || !misses_target}};
   return sample;
 }
 
 // Gives a promise the figures that differ in its longer runs, and lowers its ruling if the time is among them.
 void note_drift_of_promise(const LongRun& longer, Promise& promise) {
   promise.long_run_loss = longer.differing_value(longer.path_of_lost_work());
-  // The longer runs have the seeds of the curve, so their time counts only if it also differs from the promise.
+  // Compare their time with the promise. differing_value() has compared it only with short runs under other seeds.
   const FigureEstimate& time_s = promise.time_s;
   const double later_s = longer.differing_value("round_s").value_or(time_s.value);
   const bool differs_notably = std::abs(later_s - time_s.value) > kNotableDrift * time_s.value;
   const bool is_within_interval = time_s.interval && time_s.interval->contains(later_s);
   if (!differs_notably || is_within_interval) return;
   promise.long_run_s = later_s;
-  promise.ruling = std::min(promise.ruling, Ruling::transient);
+  promise.ruling = std::min(promise.ruling, Ruling::transient);  // It holds only for short runs.
 }
 
 // Whether the work that a change loses differs much between the seeds. \param pairs at least one.
 bool has_uneven_added_loss(const std::vector<ProbePair>& pairs) {
   const auto added_loss = [](const ProbePair& pair) { return pair.second.loss - pair.first.loss; };
   const auto [best, worst] = std::ranges::minmax(pairs, {}, added_loss);
-  return added_loss(worst) > std::max(0.0, added_loss(best)) + kNotableLoss / 2;
+  const double least_added_loss = std::max(0.0, added_loss(best));  // A seed that loses less counts as 0.
+  return added_loss(worst) > least_added_loss + kNotableLoss / 2;
 }
 
-// Returns the judge's sample of an advice, which has two constraints: it achieves an aim, and it does no harm.
+// Returns the judge's sample of an advice, which has two constraints: it achieves an aim, such as more speed or
+// less lost work, and it does no harm. Each pair has the run without the change first.
 Sample sample_of_advice(const std::vector<ProbePair>& pairs, const Change& change) {
+  // A new design must keep the work and the model. Faster hardware does harm only if the network gives up more work.
   bool does_harm = false;
   if (changes_design(change)) {
     does_harm = loses_work(pairs) || learns_less(pairs);
   } else {
     does_harm = gives_up_sooner(pairs);
   }
-  Sample sample{.constraints = {best_aim(pairs).second, {.holds = !does_harm}}};
+  Sample sample{.constraints = {best_aim(pairs).second, Constraint{.holds = !does_harm}}};
   for (const ProbePair& pair : pairs) sample.runs.push_back(pair.second.facts);
   // Ask for all seeds if the loss varies. A time limit or a quorum may cut off much work only under a rare seed.
   if (has_uneven_added_loss(pairs)) sample.min_seeds = kMaxNewSeeds;
@@ -124,11 +129,12 @@ class Evaluator::ChangeTest final : public CandidateSource {
              std::uint64_t max_seeds)
       : evaluator_(evaluator), nodes_(nodes), change_(change), seeds_(first) {
     rules_.is_stochastic = !evaluator.is_exact(nodes, change, Fidelity::real);
+    // Test a change of a time limit on slower hardware too, if the network model allows that.
     rules_.tests_margin = std::ranges::any_of(change, is_time_limit) && can_be_slowed(evaluator.study_.base());
-    rules_.is_at_boundary = false;
+    rules_.is_at_boundary = false;  // No search has pushed the change to the limit of a condition.
 
     // Let the judge add seeds within the budget, unless the test begins with a single one.
-    double max_messages = kMaxAssignments;
+    double max_messages = kMaxAssignments;  // the judge's budget for one candidate
     if (is_large(evaluator.study_)) max_messages = std::min(evaluator.budget().of_extras(), kMaxAssignments);
     const auto affordable_seeds = static_cast<std::uint64_t>(max_messages / messages);
     const std::uint64_t allowed_seeds = std::min(max_seeds, affordable_seeds);
@@ -153,7 +159,7 @@ class Evaluator::ChangeTest final : public CandidateSource {
     std::optional<Sample> sample = question_(seeds);
     if (!sample) return std::nullopt;
 
-    // Measure the work that other hardware keeps, under as many seeds as the test began with.
+    // Add the constraint that slower hardware keeps nearly all work. Use as many seeds as the test began with.
     double kept_work = 1;
     if (hardware != Hardware::as_described) {
       const SeedRange seeds_of_margin{seeds.first, rules_.is_stochastic ? seeds_.count : 1};
@@ -170,14 +176,17 @@ class Evaluator::ChangeTest final : public CandidateSource {
   bool fall_back() override {
     constexpr int kMaxSteps = 4;
     if (std::ranges::none_of(change_, can_be_lengthened) || steps_ == kMaxSteps) return false;
+    // `is_tight`: they lose work on the written hardware. `no_margin`: they lose work on slower hardware.
     const bool has_short_limits = is_tight || ruling_ == Ruling::no_margin;
     if (!has_short_limits) return false;
     ++steps_;
     for (FieldChange& field : change_) {
       if (!can_be_lengthened(field)) continue;
       if (is_tight) {
+        // Double the limit, and round it down to a round number.
         field.target = round_number(step_at_most(2 * field.target));
       } else {
+        // Lengthen the limit by as much as the slower hardware lengthens all times.
         field.target = with_margin(PlanGoal::least, field.target);
       }
     }
@@ -199,11 +208,13 @@ Extent Evaluator::extent_of_confirmation(std::uint64_t nodes, const Change& chan
 }
 
 Promise Evaluator::promise(std::uint64_t nodes, Change change) {
-  // Choose the seeds and the rounds, and estimate the messages of such a run from the miniature.
+  // Choose the seeds and the rounds.
   Promise promise{nodes, std::move(change)};
   const std::optional<Probe> first = first_run(nodes, promise.change, Length::screening, Fidelity::miniature);
   if (!first) return promise;
   promise.extent = extent_of_confirmation(nodes, promise.change, Length::whole);
+
+  // Estimate a whole run from the short one, to count its messages. With `keeps_rounds_`, that one is whole already.
   Probe whole_run = *first;
   if (!keeps_rounds_) whole_run.rounds = static_cast<double>(promise.extent.rounds);
 
@@ -218,8 +229,8 @@ Promise Evaluator::promise(std::uint64_t nodes, Change change) {
   promise.ruling = test.decide(measure);
   if (promise.ruling == Ruling::untested) return {};
 
-  // Lower the ruling if the seeds are too few. A few runs may all have escaped the long waits that faults cause, so
-  // they confirm nothing if their times vary.
+  // Call the promise inconclusive if it rests on one random run, or on a few imprecise runs under faults. These may all
+  // have escaped the long waits that faults cause.
   const bool has_one_random_run = promise.extent.seeds.count == 1 && test.rules().is_stochastic;
   const bool has_few_seeds = promise.extent.seeds.count < study_.repetitions(nodes);
   promise.lacks_seeds = has_few_seeds && study_.base().faults.any() && is_imprecise(promise.time_s);
@@ -238,6 +249,7 @@ std::vector<Probe> Evaluator::beside(const Promise& promise, const Change& chang
 // Returns whether the gain of a change is more than an effect of the warm-up. `remedy` gets the figures that differ in
 // longer runs.
 bool Evaluator::keeps_gain(std::uint64_t nodes, const Change& change, Remedy& remedy) {
+  // Test the gain in longer runs, if there are any. The changed network has some only if the unchanged one has.
   const auto longer_runs_with = [&](const Change& variant) { return longer_runs(nodes, variant); };
   const auto longer = map_together(std::array{Change{}, change}, longer_runs_with);
   const std::shared_ptr<const LongRun>& before = longer[0];
@@ -248,7 +260,8 @@ bool Evaluator::keeps_gain(std::uint64_t nodes, const Change& change, Remedy& re
   }
   if (has_tested_warm_up(before) && has_tested_warm_up(after)) return true;
 
-  // Without whole longer runs, accept runs with a target, and runs whose figures do not depend on their start.
+  // The longer runs are missing or too short. Accept the gain if the study has a target, or if the start of a run
+  // decides the figures neither without nor with the change.
   const Probe unchanged = first_run(nodes, {}, Length::written).value_or(Probe{});
   if (unchanged.target_figure) return true;
   if (unchanged.is_decided_by_start) return false;
@@ -258,6 +271,7 @@ bool Evaluator::keeps_gain(std::uint64_t nodes, const Change& change, Remedy& re
 
 double Evaluator::messages_to_confirm(std::uint64_t nodes, const Change& change) {
   const Extent extent = extent_of_confirmation(nodes, change, Length::written);
+  // Count the rounds under new seeds. A size with one repetition has none.
   const bool has_one_seed = study_.repetitions(nodes) == 1;
   const std::uint64_t rounds_of_new_seeds = has_one_seed ? 0 : extent.seeds.count * extent.rounds;
   // Add the first seed with all the config's rounds, because advice.json replays it.
@@ -274,8 +288,10 @@ std::optional<Remedy> Evaluator::confirm(std::uint64_t nodes, Change& change, Ev
   const bool has_one_seed = study_.repetitions(nodes) == 1;
   Extent extent{unused_seeds(nodes), rounds(Length::written)};
   if (!has_one_seed) extent = extent_of_confirmation(nodes, change, Length::written);
+  // Scale the messages of the first run to these rounds.
   const double messages =
       messages_of(*first) * static_cast<double>(extent.rounds) / static_cast<double>(rounds(Length::written));
+  // Let the judge add seeds only for Evidence::longer_runs. With 0, it keeps to those of `extent`.
   const std::uint64_t max_seeds = evidence == Evidence::longer_runs ? kMaxNewSeeds : 0;
 
   // Let the judge rule. `tested` keeps the runs of its last sample.
@@ -288,14 +304,16 @@ std::optional<Remedy> Evaluator::confirm(std::uint64_t nodes, Change& change, Ev
     return sample_of_advice(tested, change);
   };
   const Ruling ruling = test.decide(measure);
-  // Keep an inconclusive advice only if the budget has allowed too few seeds to decide. It is listed as not confirmed.
+
+  // Reject an advice that may hold only by chance, unless the test was allowed too few seeds to decide. The rulings
+  // are ordered from the worst to the best.
   const bool has_few_seeds = test.rules().max_seeds < kMaxNewSeeds;
   const Ruling min_ruling = has_few_seeds ? Ruling::by_chance : Ruling::rare_fault;
   if (ruling < min_ruling) return std::nullopt;
 
   Remedy remedy = remedy_of_means(tested, nodes);
   remedy.check->new_seeds = has_one_seed ? 0 : tested.size();
-  // Make the longer runs even if the new seeds leave the advice unconfirmed, because it is shown beside the others.
+  // Test whether the gain lasts in longer runs. Do so for an unconfirmed advice too, because its figures are shown.
   bool lasts = !has_one_seed;
   if (lasts && evidence == Evidence::longer_runs) lasts = keeps_gain(nodes, change, remedy);
   remedy.check->is_confirmed = lasts && ruling == Ruling::confirmed;

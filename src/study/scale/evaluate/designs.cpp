@@ -34,6 +34,7 @@ Change cause_of_messages(const AppliedDesign& applied) {
     const bool adds_messages = setting == Setting::queue || setting == Setting::chunk || value.name == kAllToAll;
     if (adds_messages) cause = cause + value.change;
   }
+  // If none of these settings is changed, blame the whole change.
   return cause.empty() ? applied.change : cause;
 }
 
@@ -41,27 +42,29 @@ Change cause_of_messages(const AppliedDesign& applied) {
 
 SettingMenu* Designs::menu(std::uint64_t nodes) {
   if (menus_.contains(nodes)) return &menus_.at(nodes);
-  // The settings need a run as written. For a large listed size, take that of the curve, which exists already.
+  // Build the menu from one run of the size as written. For a large listed size, reuse the run of the scaling curve.
   const bool uses_curve = evaluator_.has_miniature(nodes) && std::ranges::count(study().sizes(), nodes) > 0;
   const std::optional<Probe> run = evaluator_.first_run(nodes, {}, uses_curve ? Length::written : Length::screening);
   if (!run) return nullptr;
   experiment::ExperimentConfig config = base_of_size(study(), nodes);
-  Change reliefs = reliefs_of(config);
+  Change reliefs = reliefs_of(config);  // the changes of single fields that may make it faster
   menus_.try_emplace(nodes, WrittenSize{std::move(config), *run, std::move(reliefs), limiting_, scorer().has_target()});
   return &menus_.at(nodes);
 }
 
 // Returns the time of which a fitted limit is a multiple.
 std::optional<double> Designs::time_to_fit_s(const ScaleDesign& design, FittedTo fitted_to, Fidelity fidelity) {
-  constexpr double kSilencesOfRound = 6;  // With heartbeats, a deadline limits only a silence.
+  constexpr double kSilencesOfRound = 6;
   const AppliedDesign& values = applied(design);
   if (fitted_to == FittedTo::validators) return evaluator_.time_of_validators_s(design.nodes, values.change);
+  // A limit on how long a miner may be silent is fitted to a sixth of a round. With heartbeats, a deadline is one.
   const bool limits_silence = fitted_to == FittedTo::silence || values.has_heartbeats;
   const double share_of_round = limits_silence ? 1 / kSilencesOfRound : 1;
   return evaluator_.time_of_work_s(design.nodes, values.change, share_of_round, fidelity);
 }
 
-// Designs whose messages have the same cause share one entry, which has the largest budget that one of them needs.
+// Notes a design that has too many messages for the budget. Designs whose messages have the same cause share one
+// entry, which keeps the largest budget that any of them needs.
 void Designs::note_too_slow(const ScaleDesign& design) {
   const AppliedDesign& values = applied(design);
   const std::vector<config::Override> cause = overrides_of(cause_of_messages(values));
@@ -83,6 +86,7 @@ std::optional<Change> Designs::change_of(const ScaleDesign& design, Fidelity fid
     if (value.fitted_to == FittedTo::nothing) continue;
     const std::optional<double> time_s = time_to_fit_s(design, value.fitted_to, fidelity);
     if (!time_s) return std::nullopt;
+    // The first field of such a value is the time limit. Its seconds get two significant digits.
     const auto limit = std::ranges::find(change, value.change.front().path, &FieldChange::path);
     STAKEMINE_ASSERT(limit != change.end(), "the change of a design has the fields of all its values");
     limit->target = with_digits(limit->target * *time_s, 2);
@@ -107,7 +111,7 @@ void Designs::offer(const ScaleDesign& design, std::span<const Probe> runs) {
   if (may_be_vetoed) return;
   const std::optional<Change> change = change_of(design);
   if (!change) return;
-  const double penalised_time = scorer().effective_time(runs) * menu(design.nodes)->required_gain(design, {});
+  const double penalised_time = scorer().effective_time(runs) * menu(design.nodes)->required_gain(design, /*start=*/{});
   evaluator_.progress().offer(penalised_time, design_of_runs(evaluator_, design.nodes, *change, runs));
 }
 
@@ -119,7 +123,7 @@ Screened Designs::under_first_seed(const ScaleDesign& design, const ScaleDesign&
   return with_times(design, {*run}, start);
 }
 
-// If runs are slow, only the neighbours that gain under the first seed get a second one.
+// Returns all neighbours, or, if runs are slow, only those that gain under the first seed.
 std::vector<Neighbour> Designs::worth_screening(const Screened& from, const ScaleDesign& start,
                                                 std::vector<Neighbour> neighbours) {
   if (!evaluator_.has_slow_runs() || from.runs.empty()) return neighbours;
@@ -127,7 +131,7 @@ std::vector<Neighbour> Designs::worth_screening(const Screened& from, const Scal
   const auto gains = [&](const Screened& after) {
     if (after.runs.empty()) return false;
     if (!before.is_usable() || after.penalised_time < before.penalised_time) return true;
-    // Keep a design that gains less than is required too, because one crash or straggler can hide a part of its gain.
+    // Also keep a design that is notably faster without its penalty. One crash or straggler can hide a part of a gain.
     return compare(before.runs.front(), after.runs.front()).gain >= kLeastGain;
   };
   const std::vector<Screened> results =

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Turns the designs of all sizes into changes, and simulates their short runs. Parts of a search (batch/together.hpp)
 /// may share one object, because none of its answers depends on earlier calls.
+///
+/// A *design* is a size with values of the settings, and a *change* lists the fields that it sets in the config. A
+/// *fitted* time limit is given as a multiple of a measured time. A *miniature* is a shrunken copy of a large network.
 #pragma once
 
 #include "study/scale/evaluate/evaluator.hpp"
@@ -23,7 +26,8 @@ class Designs final : public Screening {
 
   /// Returns nothing if the design is illegal or too slow to simulate, or if a time limit cannot be fitted.
   [[nodiscard]] std::optional<Change> change_of(const ScaleDesign& design, Fidelity fidelity = Fidelity::real);
-  /// Lets the progress know of a design that has run at its real size, unless it may still be vetoed.
+  /// Offers a design that has run at its real size to the progress, which shows the best one so far. It leaves out a
+  /// design that changes more than settings, or that may still be vetoed.
   void offer(const ScaleDesign& design, std::span<const Probe> runs);
   /// Lists what could not be simulated.
   void name_untried(Decision& decision) const;
@@ -37,6 +41,7 @@ class Designs final : public Screening {
 
   void note_too_slow(const ScaleDesign& design);
   [[nodiscard]] std::optional<double> time_to_fit_s(const ScaleDesign& design, FittedTo fitted_to, Fidelity fidelity);
+  /// Screens a design under one seed only. The result has no runs if the design cannot be run.
   [[nodiscard]] Screened under_first_seed(const ScaleDesign& design, const ScaleDesign& start);
 
   Evaluator& evaluator_;

@@ -17,7 +17,7 @@ constexpr double kMessagesOfScreening = 2e4;
 constexpr double kMessagesOfRace = 1e5;
 // The seeds of races and of the veto lie so far behind those of the curve that no promise reaches them.
 constexpr std::uint64_t kDistantSeeds = 10'000;
-constexpr double kNoDeadlineS = 1e7;
+constexpr double kNoDeadlineS = 1e7;  // a time limit so long that it stands for none
 
 std::optional<consensus::RatingOptions> ratings_of(const experiment::ExperimentConfig& config) {
   if (!config.consensus) return std::nullopt;
@@ -81,14 +81,15 @@ Evaluator::Evaluator(const ScaleStudy& study, Probes& probes, std::uint64_t larg
   // Allow more rounds to reach a target, if a run with so many has a result.
   if (scorer_.has_target() && !keeps_rounds_) {
     const std::uint64_t more_rounds = kRoundsFactorForTarget * whole_rounds_;
-    const bool has_result = probes.run({largest, 0, with_rounds({}, more_rounds)}).has_value();
+    const bool has_result = probes.run({.nodes = largest, .set = with_rounds({}, more_rounds)}).has_value();
     if (has_result) whole_rounds_ = more_rounds;
   }
   trains_model_ = base->measure != experiment::Measure::time;
   const std::optional<Probe> miniature = first_run(largest, {}, Length::written, Fidelity::miniature);
   choose_short_runs(miniature.value_or(*base));
 
-  // From here on, keep the rounds of runs that stop by themselves too. Length::timing may still shorten them.
+  // Screen and race with all rounds if a run stops by itself. Set this last, so that choose_short_runs() can still
+  // shorten Length::timing.
   if (scorer_.has_target() || study.base().stop_when) keeps_rounds_ = true;
 }
 
@@ -96,7 +97,8 @@ Evaluator::Evaluator(const ScaleStudy& study, Probes& probes, std::uint64_t larg
 void Evaluator::choose_short_runs(const Probe& base) {
   constexpr double kMessagesOfGuidedMiner = 24;
   constexpr std::uint64_t kMinUnlikeRounds = 5;
-  // Estimate the messages of a round, also for a design that adds a queue.
+  // Estimate the messages of a round as written, or with a queue if that has more. For a queue, count a request and
+  // a response for each shard, but no more than a guided queue needs.
   const double messages_of_queue = std::min(2 * base.shards, kMessagesOfGuidedMiner * static_cast<double>(largest_));
   const double messages = std::max(base.messages, messages_of_queue);
   has_slow_runs_ = trains_model_ || messages * base.rounds.value_or(1) > kMessagesOfScreening;
@@ -104,17 +106,17 @@ void Evaluator::choose_short_runs(const Probe& base) {
   // Never shorten an asynchronous run, because its first updates are those of the fastest miners.
   if (keeps_rounds_ || study_.base().protocol.is_asynchronous()) return;
 
-  // Begin with the affordable rounds. One may be enough for a miniature, whose hundreds of miners meet in one round
-  // what a small network meets in several.
+  // Allow a single round if all rounds are alike, or if the network is so large that one round is a fair sample.
   const bool may_use_one_round = has_alike_rounds_ || has_miniature(largest_);
   const std::uint64_t min_rounds = may_use_one_round ? 1 : kMinUnlikeRounds;
+  // Begin with the affordable rounds. Training is slow whatever its messages, so it begins with the fewest.
   const double max_messages = trains_model_ ? 0 : kMessagesOfScreening;
   std::uint64_t rounds = count_within(max_messages, messages, min_rounds, timing_rounds_);
 
   // Add rounds until they are like the whole run. The first round may differ, because it sends a model uncompressed.
   while (rounds < timing_rounds_) {
     const std::optional<Probe> start =
-        probes_.run({largest_, 0, with_rounds({}, rounds), Hardware::as_described, Fidelity::miniature});
+        probes_.run({.nodes = largest_, .set = with_rounds({}, rounds), .fidelity = Fidelity::miniature});
     if (is_like_whole_run(start, base)) break;
     rounds *= 4;
   }
@@ -146,7 +148,8 @@ std::uint64_t Evaluator::fewest_rounds(std::uint64_t nodes, const Change& change
   std::uint64_t rounds = affordable;
   while (rounds < whole_rounds_) {
     const double ratio = effective_time_in(rounds) / effective_time_in(whole_rounds_);
-    if (std::abs(std::log(ratio)) <= std::log(kMaxRatioOfTimes)) break;
+    const bool has_similar_time = std::abs(std::log(ratio)) <= std::log(kMaxRatioOfTimes);
+    if (has_similar_time) break;
     rounds = std::min(2 * rounds, whole_rounds_);
   }
   return rounds;
@@ -155,12 +158,14 @@ std::uint64_t Evaluator::fewest_rounds(std::uint64_t nodes, const Change& change
 Extent Evaluator::within_budget(std::uint64_t nodes, const Change& change, Extent wanted, std::uint64_t min_seeds) {
   if (!has_miniature(nodes)) return wanted;
   const double round_messages = messages_of_round(nodes, change);
-  const double max_messages = budget().of_sample();
+  const double max_messages = budget().of_sample();  // for the seeds of one design
 
+  // Lower the rounds to what the budget allows, but only as far as they still stand for a whole run.
   const auto seeds = static_cast<double>(std::min(wanted.seeds.count, study_.repetitions(nodes)));
   const std::uint64_t affordable_rounds = count_within(max_messages, seeds * round_messages, 1, wanted.rounds);
   wanted.rounds = fewest_rounds(nodes, change, affordable_rounds);
 
+  // Lower the seeds to what the budget allows with these rounds.
   const double run_messages = static_cast<double>(wanted.rounds) * round_messages;
   wanted.seeds.count = count_within(max_messages, run_messages, min_seeds, wanted.seeds.count);
   return wanted;
@@ -172,22 +177,26 @@ std::uint64_t Evaluator::rounds(Length length) const {
   return needs_whole_run ? whole_rounds_ : timing_rounds_;
 }
 
+// Returns seeds that lie far behind those of the curve and of all confirmations, for any number of repetitions.
 SeedRange Evaluator::seeds_of_race(std::uint64_t count) const {
-  return {8 * study_.options().repetitions.value_or(0) + kDistantSeeds, count};
+  constexpr std::uint64_t kReservedPerRepetition = 8;
+  const std::uint64_t reserved_seeds = kReservedPerRepetition * study_.options().repetitions.value_or(0);
+  return {.first = reserved_seeds + kDistantSeeds, .count = count};
 }
 
 SeedRange Evaluator::seeds_of_veto(std::uint64_t count) const {
-  return {seeds_of_race(0).first + kDistantSeeds, count};
+  return {.first = seeds_of_race(0).first + kDistantSeeds, .count = count};
 }
 
 // Returns the seeds that confirm a change. They follow those with which the search has chosen it.
 SeedRange Evaluator::unused_seeds(std::uint64_t nodes) const {
-  return {kSearchSeeds, study_.repetitions(nodes)};
+  return {.first = kSearchSeeds, .count = study_.repetitions(nodes)};
 }
 
 // Whether the range has a seed with which the climb, a race or a veto may have chosen a change.
 bool Evaluator::has_chosen_with(SeedRange seeds) const {
-  return seeds.first < kSearchSeeds || seeds.end() > seeds_of_race(0).first;
+  const std::uint64_t first_seed_of_races = seeds_of_race(0).first;  // Those of the vetoes come after it.
+  return seeds.first < kSearchSeeds || seeds.end() > first_seed_of_races;
 }
 
 // Returns the overrides of a change, with one for the rounds if these differ from the config's.
@@ -202,8 +211,8 @@ std::optional<Probe> Evaluator::first_run(std::uint64_t nodes, const Change& cha
   return try_seeds(nodes, change, first_seed).front();
 }
 
-// Whether all seeds give the same result. Only a run under the first seed tells this, because a change may add random
-// draws, such as the lots among miners that are free at once.
+// Whether all seeds give the same result. The config does not tell, because a run may draw lots, for example among
+// miners that are free at once. So this looks at a run, first of the cheap miniature.
 bool Evaluator::is_exact(std::uint64_t nodes, const Change& change, Fidelity fidelity) {
   const auto has_no_draws = [&](Fidelity network) {
     const std::optional<Probe> first = first_run(nodes, change, Length::screening, network);
@@ -215,8 +224,9 @@ bool Evaluator::is_exact(std::uint64_t nodes, const Change& change, Fidelity fid
 // Returns an entry for each seed, which is absent if its run has no result.
 std::vector<std::optional<Probe>> Evaluator::try_seeds(std::uint64_t nodes, const Change& change, Extent extent) {
   // Simulate only the first seed if the seed does not matter.
-  const bool first_seed_suffices = extent.seeds.end() > 1 && is_exact(nodes, change, extent.fidelity);
-  const SeedRange seeds = first_seed_suffices ? SeedRange{} : extent.seeds;
+  const bool asks_for_later_seeds = extent.seeds.end() > 1;
+  const bool first_seed_suffices = asks_for_later_seeds && is_exact(nodes, change, extent.fidelity);
+  const SeedRange seeds = first_seed_suffices ? SeedRange{.first = 0, .count = 1} : extent.seeds;
   const std::vector<config::Override> set = with_rounds(change, extent.rounds);
   std::vector<ProbeRequest> batch;
   for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed)
@@ -240,6 +250,7 @@ std::vector<std::optional<Probe>> Evaluator::try_seeds(std::uint64_t nodes, cons
 // Returns a run for each seed, or none if one fails.
 std::vector<Probe> Evaluator::run(std::uint64_t nodes, const Change& change, Extent extent) {
   const std::uint64_t wanted_seeds = extent.seeds.count;
+  // Simulate one seed only, if the study gives a network of the simulated size no more.
   const std::uint64_t miners = probes_.simulated_miners({.nodes = nodes, .fidelity = extent.fidelity});
   if (study_.repetitions(miners) == 1) extent.seeds.count = 1;
   std::vector<Probe> runs;
@@ -299,7 +310,7 @@ std::vector<config::Override> Evaluator::made_calm(Change change, std::uint64_t 
     if (has_stragglers) set.push_back({{"miners", std::to_string(group), "slowdown"}, "none"});
   }
 
-  // Let the silent validators answer. A lazy validator answers at once, but only one that rates can be lazy.
+  // Let the silent validators answer. Make them lazy, which takes no time; without ratings, only honest is possible.
   const char* const answering = ratings_of(study_.base()) ? "lazy" : "honest";
   const auto& validators = study_.base().validators;
   for (std::size_t group = 0; group < validators.size(); ++group) {
@@ -309,10 +320,11 @@ std::vector<config::Override> Evaluator::made_calm(Change change, std::uint64_t 
   return set;
 }
 
-// Add TCP if the config lacks it and allows it. A real network has TCP, so a time limit must leave time for it.
+// Runs the first seed with added TCP, because a time limit must leave time for it in a real network. If the config has
+// TCP already, or has no result with it, the run gets only `set`.
 std::optional<Probe> Evaluator::calm_run(std::uint64_t nodes, const std::vector<config::Override>& set,
                                          Fidelity fidelity) {
-  ProbeRequest request{nodes, 0, set, Hardware::as_described, fidelity};
+  ProbeRequest request{.nodes = nodes, .set = set, .fidelity = fidelity};
   const std::optional<config::Override> tcp = added_tcp(study_.base());
   if (tcp) {
     ProbeRequest with_tcp = request;
@@ -338,12 +350,12 @@ std::optional<double> Evaluator::time_of_work_s(std::uint64_t nodes, const Chang
     // Make the run synchronous, because only such a round tells how long the slowest miner works.
     if (study_.base().protocol.is_asynchronous()) {
       set.push_back({{"protocol", "mode"}, "synchronous"});
-      set.push_back({{"protocol", "asynchronous"}, config::Value{}});
+      set.push_back({{"protocol", "asynchronous"}, config::Value{}});  // Null removes the field.
     }
     const std::optional<Probe> calm = calm_run(nodes, set, fidelity);
     if (!calm) continue;
     const double round_s = calm->round_s.value_or(kNoDeadlineS);
-    if (round_s >= kNoDeadlineS) return std::nullopt;
+    if (round_s >= kNoDeadlineS) return std::nullopt;  // The round never ends by itself.
     return std::max(share_of_round * round_s, shortest_wait_s(nodes, *calm));
   }
   return std::nullopt;
@@ -356,6 +368,7 @@ std::optional<double> Evaluator::time_of_validators_s(std::uint64_t nodes, const
   if (ratings) set.push_back({{"consensus", "rating_deadline"}, kNoDeadlineS});
   const std::optional<Probe> calm = calm_run(nodes, set, Fidelity::real);
   if (!calm || calm->missed_ratings > 0) return std::nullopt;
+  // wait_s() is a mean over the rounds, so multiply it by the rounds of the epoch.
   const double epoch_s = calm->wait_s("wait_votes_s") * calm->rounds.value_or(1);
   if (epoch_s <= 0) return std::nullopt;  // Asynchronous miners do not wait for ratings.
   return std::max(epoch_s, shortest_wait_s(nodes, *calm));
@@ -391,24 +404,27 @@ std::uint64_t Evaluator::rounds_of_race(std::span<const SizedChange> field) {
   double messages = 0;
   for (const auto& [nodes, change] : field) messages = std::max(messages, messages_of_round(nodes, change));
 
-  // Fit the rounds to these messages, if the config allows other rounds. More rounds help only if they differ.
+  // Fit the rounds to these messages, if the config allows other rounds.
   std::uint64_t wanted = whole_rounds_;
   if (!keeps_rounds_ && !has_users_code(study_.base())) {
+    // Go beyond a whole run only if rounds differ from each other, and are cheap.
     const bool may_add_rounds = !has_alike_rounds_ && !trains_model_;
     const std::uint64_t max_rounds = may_add_rounds ? kMaxRoundsFactor * whole_rounds_ : whole_rounds_;
     const std::uint64_t min_rounds = std::max(kMinRounds, timing_rounds_);
-    const double max_messages = trains_model_ ? 0 : kMessagesOfRace;
+    const double max_messages = trains_model_ ? 0 : kMessagesOfRace;  // Training gets the fewest rounds.
     wanted = count_within(max_messages, messages, min_rounds, max_rounds);
   }
 
-  // If any entrant has a miniature, begin with the rounds that the budget allows. Each miniature may ask for more.
+  // If any entrant has a miniature, use the rounds that the budget allows instead, or more if a miniature needs them
+  // to stand for a whole run.
   const std::uint64_t affordable = count_within(budget().of_sample(), kSeedsOfLap * messages, 1, wanted);
   std::uint64_t needed_by_miniatures = 0;
   for (const auto& [nodes, change] : field) {
     if (!has_miniature(nodes)) continue;
     needed_by_miniatures = std::max(needed_by_miniatures, fewest_rounds(nodes, change, affordable));
   }
-  return needed_by_miniatures > 0 ? needed_by_miniatures : wanted;
+  const bool has_any_miniature = needed_by_miniatures > 0;
+  return has_any_miniature ? needed_by_miniatures : wanted;
 }
 
 std::uint64_t Evaluator::seeds_of_lap(double messages) const {

@@ -16,6 +16,9 @@
 /// | pairs_on_curve()          | real      | those of the curve            | the config's                           |
 /// | pairs_in_miniature()      | miniature | the first two                 | the config's                           |
 ///
+/// A *miniature* is a shrunken copy of a large network (miniature.hpp). The *curve* consists of the listed sizes as
+/// written. An empty Change stands for the config as written.
+///
 /// A size that has a miniature gets fewer rounds if these exceed the budget, unless it has faults, and then fewer
 /// seeds. One run stands for all seeds only if its config has no random draws. Parts of a search (batch/together.hpp)
 /// may share one object, because none of its answers depends on earlier calls.
@@ -96,10 +99,10 @@ class Evaluator {
   /// Returns null if this network has no longer run.
   [[nodiscard]] std::shared_ptr<const LongRun> longer_runs(std::uint64_t nodes, const Change& change);
 
-  /// Returns up to eight times the config's rounds. \param field has the changes that its miniatures were screened
-  /// with.
+  /// Returns the rounds of each run of a race, up to eight times the config's.
+  /// \param field the entrants, each with the change under which its miniature was screened.
   [[nodiscard]] std::uint64_t rounds_of_race(std::span<const SizedChange> field);
-  /// Returns Entrant::seeds_of_lap. \param messages of a whole run.
+  /// Returns how many seeds the budget allows an entrant in one lap of a race. \param messages of a whole run.
   [[nodiscard]] std::uint64_t seeds_of_lap(double messages) const;
   /// Returns a run for each seed, or none if one fails.
   [[nodiscard]] std::vector<Probe> race_runs(std::uint64_t nodes, const Change& change, std::uint64_t rounds,
@@ -142,7 +145,7 @@ class Evaluator {
   [[nodiscard]] std::uint64_t largest() const { return largest_; }
   [[nodiscard]] const Budget& budget() const { return probes_.budget(); }
   [[nodiscard]] SearchProgress& progress() const { return probes_.progress(); }
-  /// Whether every run that was asked for has a record.
+  /// Whether every run that was asked for has a record. An interrupted study lacks some.
   [[nodiscard]] bool has_all_runs() const { return probes_.missing() == 0; }
 
  private:
@@ -162,6 +165,7 @@ class Evaluator {
   [[nodiscard]] double messages_of_round(std::uint64_t nodes, const Change& change);
 
   [[nodiscard]] std::vector<config::Override> with_rounds(const Change& change, std::uint64_t rounds) const;
+  /// A *calm* run has no time limits, faults, stragglers or silent validators.
   [[nodiscard]] std::vector<config::Override> made_calm(Change change, std::uint64_t rounds) const;
   [[nodiscard]] std::optional<Probe> calm_run(std::uint64_t nodes, const std::vector<config::Override>& set,
                                               Fidelity fidelity);
@@ -183,7 +187,7 @@ class Evaluator {
   std::uint64_t largest_;
   std::uint64_t whole_rounds_;   // of Length::whole
   std::uint64_t timing_rounds_;  // of Length::timing
-  bool keeps_rounds_;            // whether screenings and races need whole runs
+  bool keeps_rounds_;            // whether screenings and races must keep `whole_rounds_`, and not use fewer or more
   bool has_alike_rounds_;        // whether all rounds are known to take the same time
   bool has_cheats_;              // whether any miner is dishonest
   bool trains_model_ = false;

@@ -23,10 +23,11 @@ namespace {
 constexpr std::uint64_t kDefaultMiniature = 400;
 constexpr std::uint64_t kMinShrinkage = 2;
 
-// Whether the number of shards can shrink. A log without such a number has one shard for each of its rows.
+// Whether the number of shards can shrink.
 bool has_countable_shards(const tasks::SyntheticTask::Options& task) {
   const bool has_drawn_times = task.shard_time_s && !task.shard_time_s->is_constant();
   const bool has_drawn_lengths = task.work_distribution || task.size_distribution || has_drawn_times;
+  // Lengths without a stated number of shards may come from a log, whose rows then fix that number.
   return task.shards || task.shards_per_miner || !has_drawn_lengths;
 }
 
@@ -34,6 +35,7 @@ bool has_countable_shards(const tasks::SyntheticTask::Options& task) {
 bool has_known_links(const experiment::ExperimentConfig& config) {
   if (config.network.is<network::Star>() || config.network.is<network::Regions>()) return true;
   const auto* const graph = config.network.options_as<network::Graph::Options>();
+  // A graph must list its links itself, and not take them from a topology.
   return graph != nullptr && !graph->topology;
 }
 
@@ -43,6 +45,7 @@ bool can_shrink(const experiment::ExperimentConfig& config) {
   const auto* const task = config.task.options_as<tasks::SyntheticTask::Options>();
   if (task == nullptr || !has_countable_shards(*task) || !has_known_links(config)) return false;
   if (!config.exchange.is_hub() && !config.exchange.is_tree()) return false;
+  // A quorum above 1 is a number of responses, and not a share.
   const bool counts_responses = config.protocol.is_asynchronous() || config.protocol.quorum.value_or(1) > 1;
   if (counts_responses) return false;
   return config.validators.empty() && !config.stop_when && !depends_on_rounds(config) && !has_users_code(config);
@@ -76,18 +79,18 @@ void shrink_tree(network::TreeOptions& tree, double real_miners, Shrinkage& shri
   const double kept_aggregators = std::ceil(real_aggregators / shrinkage.of_miners);
   tree.aggregators = static_cast<std::uint64_t>(kept_aggregators);
 
-  // Their number is rounded up, so each has fewer miners. Slow its link down by the same factor.
+  // Slow each aggregator's link down by the factor by which it has fewer miners, because their number was rounded up.
   const double shrinkage_of_aggregator = shrinkage.of_miners * kept_aggregators / real_aggregators;
   tree.bandwidth_bps /= shrinkage_of_aggregator;
 
-  // With a fan-in, the top of the tree stays the same.
+  // The coordinator gets one result from each aggregator. With a fan-in, their number at the top does not shrink.
   shrinkage.of_results = tree.fan_in ? 1 : real_aggregators / kept_aggregators;
   shrinkage.of_messages = std::min(shrinkage.of_results, shrinkage_of_aggregator);
 }
 
 // Slows each direction of the coordinator's link down by the factor by which its load shrinks.
 void shrink_hub(network::HubConfig& hub, const Shrinkage& shrinkage) {
-  // If each miner has a server, the servers already become fewer with the miners.
+  // Cancel the shrinkage of the miners if each has a server, because the servers then become fewer by themselves.
   const double of_servers = hub.has_server_per_miner ? shrinkage.of_miners : 1;
   hub.upload_bps = hub.upload_bps.value_or(hub.bandwidth_bps) * of_servers / shrinkage.of_miners;
   hub.download_bps = hub.download_bps.value_or(hub.bandwidth_bps) * of_servers / shrinkage.of_results;
@@ -117,18 +120,18 @@ bool is_large(const ScaleStudy& study) {
 }
 
 std::uint64_t miners_of_miniature(const ScaleStudy& study, std::uint64_t nodes) {
-  constexpr double kMinOfPart = 8;
+  constexpr double kMinOfPart = 8;  // miners in each group and at each site
   constexpr double kMinShards = 200;
   const experiment::ExperimentConfig& config = study.base();
   if (!study.options().seeks_advice || !is_large(study) || !can_shrink(config)) return nodes;
 
-  // Begin with the wanted miners, or with so many that the rounding of the shards is harmless.
+  // Begin with the wanted miners, or with so many that kMinShards are left, whose rounding is harmless.
   const auto& task = *config.task.options_as<tasks::SyntheticTask::Options>();
   const auto shards = static_cast<double>(tasks::shards_of(task, nodes));
   const auto wanted_miners = static_cast<double>(study.options().miniature.value_or(kDefaultMiniature));
   double miners = std::max(wanted_miners, kMinShards * static_cast<double>(nodes) / shards);
 
-  // Grow until each group and each place has enough miners to keep its share.
+  // Grow until each group and each site of the network keeps kMinOfPart miners.
   const auto grow_for_part = [&](std::uint64_t part, std::uint64_t whole) {
     if (part > 0) miners = std::max(miners, kMinOfPart * static_cast<double>(whole) / static_cast<double>(part));
   };
@@ -161,6 +164,7 @@ experiment::ExperimentConfig miniature_of(experiment::ExperimentConfig config, s
     const double shards = static_cast<double>(*task.shards) / shrinkage.of_miners;
     task.shards = static_cast<std::uint64_t>(std::round(shards));
   });
+  // Slow the processors down by the factors by which their loads shrink.
   if (config.protocol.message_time_s) *config.protocol.message_time_s *= shrinkage.of_messages;
   if (config.protocol.coordinator_speed_flops) *config.protocol.coordinator_speed_flops /= shrinkage.of_miners;
   rescale(config, miners);

@@ -41,7 +41,7 @@ RecordLayout layout_of_long_runs() {
 double messages_of_curve(const ScaleStudy& study, std::span<const TrialRecord> records) {
   std::map<std::pair<std::uint64_t, std::uint64_t>, double> by_size_and_seed;
   for (const TrialRecord& record : records) {
-    if (record.trial >= study.grid_trials()) continue;
+    if (record.trial >= study.grid_trials()) continue;  // The run is not on the curve.
     const Trial trial = study.trial(record.trial);
     const std::uint64_t nodes = study.cell(trial.cell).nodes;
     const Probe run = probe_of(record).value_or(Probe{});
@@ -106,17 +106,19 @@ std::uint64_t Probes::number_of(const ProbeRequest& request) {
 // Makes the study's own trials known to the search, so that it does not simulate them again.
 void Probes::reuse_trials(std::span<const TrialRecord> records) {
   for (const TrialRecord& record : records) {
-    if (record.trial >= study_.trial_count()) continue;
+    if (record.trial >= study_.trial_count()) continue;  // It is a run of the search.
     const bool has_failed = !record.failure.empty();
-    if (!has_failed && !has_probe_values(record)) continue;
+    if (!has_failed && !has_probe_values(record)) continue;  // An older journal lacks the figures.
     const Trial trial = study_.trial(record.trial);
     const auto [nodes, threads, lifted_limit] = study_.cell(trial.cell);
+    // Register the record under its own number, by which gain_without() looks for it.
     if (!has_failed) runs_.alias(record.trial, record);
     if (lifted_limit) continue;
 
-    // Let a trial of the curve stand for the search's run of the unchanged network. With a target accuracy it cannot,
-    // because only the search's runs stop at the target.
+    // The trial is on the curve.
     if (trial.repetition == 0) curve_[nodes] = probe_of(record);
+    // Let it stand for the search's run of the unchanged network too. With a target accuracy it cannot, because only
+    // the search's runs stop at the target.
     if (!study_.options().target_accuracy) runs_.alias(number_of({nodes, trial.repetition}), record);
   }
 }
@@ -124,20 +126,21 @@ void Probes::reuse_trials(std::span<const TrialRecord> records) {
 void Probes::check_miniature() {
   constexpr double kMaxRatioOfShards = 1.25;
   const ProbeRequest largest{.nodes = study_.sizes().back(), .fidelity = Fidelity::miniature};
-  if (simulated_miners(largest) == largest.nodes) return;
+  if (simulated_miners(largest) == largest.nodes) return;  // It has no miniature.
   // Require that the miniature runs, and has about the shards of its network. A rule that counts miners may refuse so
   // few, or give them another amount of work.
   const std::optional<Probe> miniature = run(largest);
   const std::optional<Probe> real = of_curve(largest.nodes);
   has_miniatures_ = miniature.has_value();
   if (!miniature || !real) return;
+  // run() has enlarged the shards of the miniature to the real size, so the ratio should be near 1.
   const double ratio = miniature->shards / real->shards;
   has_miniatures_ = std::abs(std::log(ratio)) < std::log(kMaxRatioOfShards);
 }
 
 std::optional<SpeedFactor> Probes::gain_without(Limit limit, std::uint64_t seeds) {
-  // List the trials of the curve and those without this limit, and simulate the latter. Trials that are left out keep
-  // their numbers, so the journals of all releases agree on them.
+  // List in `numbers` the trials of the curve and those that lift this limit, and simulate the latter. They keep the
+  // numbers that the study gives them, so that the journals of all releases agree.
   std::vector<std::uint64_t> numbers;
   RunRequest request;
   for (std::uint64_t number = 0; number < study_.trial_count(); ++number) {
@@ -161,7 +164,7 @@ std::optional<SpeedFactor> Probes::gain_without(Limit limit, std::uint64_t seeds
     note_failure(*record, {nodes, trial.repetition, changes_without(limit, base_of_size(study_, nodes))});
   }
 
-  // Compare the two kinds of trials.
+  // Compare the trials that lift the limit with those of the curve. They lift only one, so there is at most one gain.
   std::vector<TrialRecord> records;
   for (const std::uint64_t number : numbers) {
     const TrialRecord* const record = runs_.find(number);
@@ -174,12 +177,13 @@ std::optional<SpeedFactor> Probes::gain_without(Limit limit, std::uint64_t seeds
 
 // Returns the config that is simulated for a request. \param miners as simulated_miners().
 experiment::ExperimentConfig Probes::config_of(const ProbeRequest& request, std::uint64_t miners) const {
-  const MutedInputNotes of_changed_config;
+  const MutedInputNotes muted;  // The user has not written this config, and gets no notes on it.
   experiment::ExperimentConfig changed = with_overrides(base_of_size(study_, request.nodes), request.set);
   changed = on_hardware(std::move(changed), request.hardware, request.set);
   if (miners < request.nodes) changed = miniature_of(std::move(changed), miners);
   if (request.order == GroupOrder::reversed) std::ranges::reverse(changed.miners);
   changed.runtime.threads = study_.threads().back();
+  // Let the run follow an outline of the user's own work, instead of computing that work again.
   skip_work(changed, study_.work_outline());
   return changed;
 }
@@ -194,8 +198,10 @@ void Probes::prepare(std::span<const ProbeRequest> batch) {
     if (runs_.find(number) != nullptr) continue;
     // The number of its run under the first seed identifies a network.
     const std::uint64_t network =
-        number_of({request.nodes, 0, request.set, request.hardware, request.fidelity, request.order});
-    const Trial trial{request.nodes, request.repetition, study_.base().seed + request.repetition};
+        number_of({request.nodes, /*repetition=*/0, request.set, request.hardware, request.fidelity, request.order});
+    // A run of the search has its size as its cell.
+    const Trial trial{
+        .cell = request.nodes, .repetition = request.repetition, .seed = study_.base().seed + request.repetition};
     try {
       if (!index_by_network.contains(network)) {
         experiment::ExperimentConfig changed = config_of(request, simulated_miners(request));
@@ -222,6 +228,7 @@ std::optional<Probe> Probes::run(const ProbeRequest& request) {
   note_failure(*record, request);
   const std::optional<Probe> found = probe_of(*record);
   if (!found) return std::nullopt;
+  // Enlarge the amounts of a miniature to its real size. For a real network, the factor is 1.
   const double shrinkage = static_cast<double>(request.nodes) / static_cast<double>(simulated_miners(request));
   return enlarged(*found, shrinkage);
 }
@@ -255,7 +262,7 @@ bool Probes::has_lacked_memory(const ProbeRequest& request) {
 
 std::vector<Probe> Probes::run_seeds(std::uint64_t nodes, std::uint64_t seeds,
                                      const std::vector<config::Override>& set) {
-  return run_seeds({nodes, 0, set}, seeds);
+  return run_seeds({.nodes = nodes, .set = set}, seeds);
 }
 
 std::vector<Probe> Probes::run_seeds(ProbeRequest request, std::uint64_t seeds) {
@@ -276,9 +283,9 @@ std::vector<Probe> Probes::run_seeds(ProbeRequest request, std::uint64_t seeds) 
 
 std::shared_ptr<const LongRun> Probes::long_run(std::uint64_t nodes, std::uint64_t seeds,
                                                 const std::vector<config::Override>& set) {
-  if (target_of(study_)) return nullptr;
+  if (target_of(study_)) return nullptr;  // A run with a target ends there.
 
-  // Require that the unchanged network has results, and that it may be repeated for longer.
+  // Require that the unchanged network has results, and that its record names a length for longer runs.
   const bool has_unchanged_runs = !run_seeds(nodes, study_.repetitions(nodes)).empty();
   if (!has_unchanged_runs) return nullptr;
   const TrialRecord* const unchanged = runs_.find(number_of({.nodes = nodes}));
@@ -286,15 +293,15 @@ std::shared_ptr<const LongRun> Probes::long_run(std::uint64_t nodes, std::uint64
   const bool has_longer_length = stored_longer_length(layout_of_long_runs().view(*unchanged).figures).has_value();
   if (!has_longer_length) return nullptr;
 
-  // Look for a warm-up in the miniature. A warm-up does not depend on the size, so the real network has one only if the
-  // miniature has.
-  const ProbeRequest miniature{nodes, 0, set, Hardware::as_described, Fidelity::miniature};
+  // Look for a warm-up in the miniature: first rounds whose figures differ from the later ones. A warm-up does not
+  // depend on the size, so the real network has one only if the miniature has.
+  const ProbeRequest miniature{.nodes = nodes, .set = set, .fidelity = Fidelity::miniature};
   if (simulated_miners(miniature) < nodes) {
     std::shared_ptr<const LongRun> longer = long_run(miniature, kSearchSeeds);
     const bool shows_no_warm_up = longer != nullptr && !longer->misleads() && longer->failure.empty();
     if (shows_no_warm_up) return longer;
   }
-  return long_run({nodes, 0, set}, seeds);
+  return long_run({.nodes = nodes, .set = set}, seeds);
 }
 
 // Repeats exactly this network for longer. Returns null if one of its short runs has no result.
@@ -304,7 +311,7 @@ std::shared_ptr<const LongRun> Probes::long_run(const ProbeRequest& request, std
   const std::uint64_t miners = simulated_miners(request);
   LongRunSubject subject{.name = std::to_string(request.nodes) + text_of_network(request, miners),
                          .config = [&] { return config_of(request, miners); },
-                         .first_trial = {request.nodes, 0, study_.base().seed},
+                         .first_trial = {.cell = request.nodes, .repetition = 0, .seed = study_.base().seed},
                          .layout = layout_of_long_runs(),
                          .figures = {{"round_s"}, {"lost_share"}, {"lost_work_share"}}};
   subject.is_miniature = miners < request.nodes;
@@ -313,7 +320,7 @@ std::shared_ptr<const LongRun> Probes::long_run(const ProbeRequest& request, std
     STAKEMINE_ASSERT(record != nullptr, "a run with a result has a record");
     subject.short_runs.push_back(subject.layout.view(*record));
   }
-  // Limit the work of a longer run.
+  // Limit the work of a longer run, if the study seeks no advice or is large. Otherwise the default limit holds.
   if (!study_.options().seeks_advice) {
     subject.max_assignments = kQuickAssignments;
   } else if (is_large(study_)) {

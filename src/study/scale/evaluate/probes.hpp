@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Runs the networks that `scale` compares in its search for limits. Such a run is called a *probe*.
+/// Runs the networks that `scale` compares in its search for limits. Such a run is called a *probe*. A *trial*
+/// is a run that the study has planned: one of its curve, or of the largest size with one limit lifted.
 #pragma once
 
 #include "stakemine/study/limit_search.hpp"
@@ -68,7 +69,7 @@ class Probes {
   /// Returns the runs of a network under so many of the first seeds; none if one of them fails or is missing.
   [[nodiscard]] std::vector<Probe> run_seeds(std::uint64_t nodes, std::uint64_t seeds,
                                              const std::vector<config::Override>& set = {});
-  /// Number of calls whose run was neither recorded nor simulated.
+  /// Number of calls whose run was neither recorded nor simulated, as in an interrupted study.
   [[nodiscard]] std::uint64_t missing() const { return missing_; }
   /// Whether run() has found that this run does not fit into the memory. That says nothing about its network.
   [[nodiscard]] bool has_lacked_memory(const ProbeRequest& request);
@@ -95,7 +96,7 @@ class Probes {
 
   const ScaleStudy& study_;
   const Simulator* simulator_;
-  SearchRuns runs_;
+  SearchRuns runs_;                                      ///< the records of all known runs, by their numbers
   std::map<std::uint64_t, std::optional<Probe>> curve_;  ///< by size
   std::map<std::uint64_t, std::uint64_t> miniatures_;    ///< their miners, by size
   std::set<std::uint64_t> without_memory_;

@@ -30,17 +30,22 @@ std::vector<ScreenedNeighbour> Screening::screen_neighbours(const Screened& from
                                                             RoleRange roles, double min_gain) {
   SettingMenu* const settings = menu(from.design.nodes);
   if (settings == nullptr) return {};
+
+  // Select the neighbours. One with rounds longer than `max_round_s` cannot gain enough, even if it loses nothing.
   const double max_round_s = scorer_.time_without_loss(from.runs) / min_gain;
   const double miners = mean_of_runs(from.runs, &Probe::participants);
   std::vector<Neighbour> neighbours;
   for (Neighbour& neighbour : settings->neighbours(from.design)) {
     const DesignRole role = settings->apply(neighbour.design).role;
     const bool has_wanted_role = roles.first <= role && role <= roles.last;
-    const bool is_slow_ring = neighbour.min_s_per_miner * (miners - 1) > max_round_s;
+    // A ring passes its data on once for each other miner. For other neighbours, this bound is 0.
+    const double min_round_s = neighbour.min_s_per_miner * (miners - 1);
+    const bool is_slow_ring = min_round_s > max_round_s;
     if (has_wanted_role && !is_slow_ring) neighbours.push_back(std::move(neighbour));
   }
   neighbours = worth_screening(from, start, std::move(neighbours));
 
+  // Screen them, and sort those with a result.
   std::vector<Screened> results =
       map_together(neighbours, [&](const Neighbour& neighbour) { return screen(neighbour.design, start); });
   std::vector<ScreenedNeighbour> tried;

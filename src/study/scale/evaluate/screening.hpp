@@ -14,9 +14,9 @@ namespace stakemine::study {
 /// Holds a design with its runs under the seeds of the search. score.hpp defines the two times.
 struct Screened {
   ScaleDesign design{};
-  std::vector<Probe> runs{};  ///< of its miniature; none if it is illegal or untried
-  double effective_time = INFINITY;
-  double penalised_time = INFINITY;
+  std::vector<Probe> runs{};         ///< of its miniature; none if it is illegal or untried
+  double effective_time = INFINITY;  ///< for a unit of useful work
+  double penalised_time = INFINITY;  ///< the same, multiplied by the gain that its changes and nodes must bring
 
   /// False if it has no runs, or if they do no useful work.
   [[nodiscard]] bool is_usable() const { return std::isfinite(effective_time); }
@@ -67,6 +67,7 @@ class Screening {
   [[nodiscard]] std::uint64_t largest() const { return largest_; }
 
  protected:
+  /// Gives a design its runs, and the two times that follow from them.
   [[nodiscard]] Screened with_times(const ScaleDesign& design, std::vector<Probe> runs, const ScaleDesign& start);
 
  private:

@@ -17,6 +17,7 @@ bool may_depend_on_order(const experiment::ExperimentConfig& config, const Chang
   if (config.miners.size() < 2 || change.empty()) return false;
   const std::vector<config::Override> set = overrides_of(change);
   const auto new_rule = std::ranges::find(set, std::vector<std::string>{"allocation", "type"}, &config::Override::path);
+  // Look at the rule that the change sets, which is a built-in one, or else at the written rule.
   if (new_rule != set.end()) {
     const auto rule = stake::Apportionment::family().choose(new_rule->value.string());
     return !rule.make()->is_random();
@@ -70,6 +71,7 @@ bool Evaluator::differs_when_reversed(std::uint64_t nodes, const Change& change)
       return try_seeds(nodes, change, {seeds_of_veto(seeds), rounds(Length::screening), Fidelity::miniature, order});
     };
     const auto runs = map_together(std::array{GroupOrder::as_written, GroupOrder::reversed}, runs_in);
+    // Compare the times by their logarithms, so that the tolerance is a factor.
     Differences log_times{.tolerance = std::log(kGainPerChange)};
     Differences wrong_shares{.tolerance = kToleratedWrongShare};
     for (std::size_t seed = 0; seed < seeds; ++seed) {
@@ -96,14 +98,16 @@ bool Evaluator::harms_model(std::uint64_t nodes, const Change& change) {
     const std::vector<Probe>& after = runs[1];
     return std::isinf(scorer_.effective_time(after)) || scorer_.learns_less(before, after);
   };
-  if (is_worse_under({0, kSearchSeeds})) return true;
+  // Test the search's seeds, and then the first lap of a race. The config as written needs only the first test.
+  if (is_worse_under({.first = 0, .count = kSearchSeeds})) return true;
   return !change.empty() && is_worse_under(seeds_of_race(kSeedsOfLap));
 }
 
 // Whether the change clearly adds more than kToleratedWrongShare to the share of the work that is of no use.
 bool Evaluator::adds_wrong_work(std::uint64_t nodes, const Change& change) {
   if (change.empty()) return false;
-  // Without cheats, go on only if the screening shows wrong work. Validators or a rule of aggregation may reject some.
+  // Without cheats, go on only if the screening shows wrong work. That is honest work which validators or a rule of
+  // aggregation have rejected.
   if (!has_cheats_) {
     const double wrong_share = mean_of_runs(screen(nodes, change), wrong_share_of);
     if (wrong_share <= kToleratedWrongShare) return false;
