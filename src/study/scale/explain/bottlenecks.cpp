@@ -17,7 +17,7 @@ enum class Tested : std::uint8_t { in_miniature, first_seed, all_seeds };
 // A limit that may be the bottleneck.
 struct Suspect {
   NamedLimit limit;
-  std::optional<Limit> of_study{};  // if the study has its own trials without it
+  std::optional<Limit> of_study{};  // present if the study has planned its own trials without this limit
   Tested tested = Tested::in_miniature;
   std::optional<SpeedFactor> factor{};  // from the last test
   double max_gain = 0;                  // an upper bound, from the first test
@@ -45,12 +45,13 @@ class BottleneckRace {
     for (Suspect& suspect : suspects_) by_gain.push_back(&suspect);
     std::ranges::stable_sort(by_gain, std::greater{}, &Suspect::max_gain);
 
-    // Finish the tests of the best open suspect, until none is open.
-    const auto is_open = [this](const Suspect* suspect) { return needs_next_test(*suspect); };
+    // Finish the tests of the best suspect that needs any, until none does.
+    const auto needs_test = [this](const Suspect* suspect) { return needs_next_test(*suspect); };
     bool has_tested_minor_limits = false;
-    while (std::ranges::any_of(by_gain, is_open)) {
-      Suspect* const next = *std::ranges::find_if(by_gain, is_open);
+    while (std::ranges::any_of(by_gain, needs_test)) {
+      Suspect* const next = *std::ranges::find_if(by_gain, needs_test);
       while (needs_next_test(*next)) make_next_test(*next);
+      // Once a fully tested limit leads, try to exclude the minor ones by a single run.
       const bool has_leader = gain_of_bottleneck() > 1;
       if (has_leader && !has_tested_minor_limits) {
         test_minor_limits_at_once();
@@ -72,6 +73,7 @@ class BottleneckRace {
       suspect.max_gain = preview->max_gain;
       return;
     }
+    // The miniature gives no answer, so the gain under the first seed serves as the bound.
     make_next_test(suspect);
     suspect.max_gain = suspect.factor ? suspect.factor->value : 0;
     // Run all seeds of a random limit at once, because it needs them in any case.
@@ -98,8 +100,8 @@ class BottleneckRace {
     if (suspect.tested != Tested::in_miniature || suspect.strikes_at_random()) return false;
     if (!needs_next_test(suspect)) return false;
     const double gain = suspect.factor->value;
-    const bool does_harm = kLeastGain * gain < 1;
-    return !does_harm && !may_win_on_all_seeds(gain);
+    const bool is_notably_slower = kLeastGain * gain < 1;
+    return !is_notably_slower && !may_win_on_all_seeds(gain);
   }
 
   // Tries to exclude all limits that seem minor by one run at the real size, in which all of them are relieved. This
@@ -117,7 +119,8 @@ class BottleneckRace {
     }
     if (minor.size() < kMinLimits) return;
 
-    // Check in the miniature that the reliefs do not spoil each other. None of them then gains more alone.
+    // Give up if, in the miniature, the reliefs gain notably less together than the best one alone. Their joint gain
+    // is then no upper bound for each of them.
     const std::optional<Preview> preview = comparison_.preview(all_reliefs);
     const double joint_gain = preview ? preview->gain : 0;
     if (kLeastGain * joint_gain < best_single_gain) return;
@@ -128,8 +131,7 @@ class BottleneckRace {
     for (Suspect* const suspect : minor) suspect->max_gain = suspect->factor->value;
   }
 
-  // Whether a gain is at least half of the bottleneck's, on a logarithmic scale. The other seeds may make up for that
-  // much.
+  // Whether a gain reaches the square root of the bottleneck's gain. The other seeds may make up for the rest.
   [[nodiscard]] bool may_win_on_all_seeds(double gain) {
     const double gain_to_beat = std::max(kLeastGain, gain_of_bottleneck());
     return gain >= std::sqrt(gain_to_beat);
@@ -142,7 +144,8 @@ class BottleneckRace {
       const bool is_unknown = !suspect.factor || suspect.strikes_at_random();
       return is_unknown || may_win_on_all_seeds(suspect.factor->value);
     }
-    // The suspect has run only in the miniature, so its upper bound decides.
+    // The suspect has run only in the miniature. Its upper bound must come near the bottleneck's gain, and less near if
+    // it strikes at random.
     if (suspect.strikes_at_random()) return may_win_on_all_seeds(suspect.max_gain);
     const double alike_gain = std::max(kLeastGain, part_of_gain(gain_of_bottleneck(), kAlikeGain));
     return suspect.max_gain >= alike_gain;
@@ -184,6 +187,7 @@ std::vector<LimitGain> measure_limits(Evaluator& evaluator) {
   if (!comparison) return {};
   const experiment::ExperimentConfig config = base_of_size(study, comparison->nodes());
   std::vector<Suspect> suspects;
+  // Suspect the limits for which the study has its own trials, and then all others.
   for (const Limit limit : limits_of(config)) {
     Change relief = change_of_overrides(changes_without(limit, config));
     suspects.push_back({.limit = {name_of(limit), std::move(relief)}, .of_study = limit});

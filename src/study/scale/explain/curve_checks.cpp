@@ -22,7 +22,7 @@ std::uint64_t best_size(const ScaleStudy& study, Probes& probes) {
 
 std::map<std::uint64_t, std::shared_ptr<const LongRun>> repeat_sizes(const ScaleStudy& study, Probes& probes) {
   std::map<std::uint64_t, std::shared_ptr<const LongRun>> found;
-  if (target_of(study)) return found;
+  if (target_of(study)) return found;  // A run with a target ends there.
   const auto repeat = [&](std::uint64_t nodes) { found[nodes] = probes.long_run(nodes, study.repetitions(nodes)); };
   for_each_together(std::array{study.sizes().back(), best_size(study, probes)}, repeat);
   const auto differs = [](const auto& entry) {

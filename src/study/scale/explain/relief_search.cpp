@@ -21,7 +21,7 @@ constexpr double kKeptByModerateValues = 0.95;
 constexpr double kSecondaryGain = 0.25;
 
 // Finds few of the parts that together still reach a gain, by halving (QuickXplain; Junker 2004). One part among n
-// takes at most 2 log n runs. After its last run, it keeps the parts that it has not examined.
+// takes at most 2 log n runs. When `runs_left_` is used up, it keeps the parts that it has not examined.
 class Narrowing {
  public:
   Narrowing(const Comparison& comparison, const std::vector<Change>& parts, double wanted_gain)
@@ -56,6 +56,8 @@ class Narrowing {
   void narrow(std::size_t begin, std::size_t end) {
     if (end - begin < 2 || runs_left_ <= 0) return;
     const std::size_t middle = begin + (end - begin) / 2;
+    // If the second half can go, the needed part is in the first. Otherwise narrow the second half, and then the first
+    // unless that can go as a whole.
     const bool has_dropped_second_half = try_without(middle, end);
     if (!has_dropped_second_half) {
       narrow(middle, end);
@@ -75,18 +77,19 @@ class Narrowing {
 constexpr std::string_view kVerificationLimit = "verification";
 
 // Returns the change that removes the verification, and with it the reputations, which need the outcomes of checks. It
-// also removes the coordinator's speed.
+// also removes the coordinator's speed. An empty value removes a field.
 Change without_verification(const experiment::ExperimentConfig& config) {
-  static const config::FieldOptions kNone{.relief = config::becomes("", kVerificationLimit)};
+  static const config::FieldOptions kRemoval{.relief = config::becomes("", kVerificationLimit)};
   if (!config.protocol.verification) return {};
-  Change change = set_fields(kNone, {{"/protocol/verification", {}}});
-  if (config.protocol.reputation) change = change + set_fields(kNone, {{"/protocol/reputation", {}}});
+  Change change = set_fields(kRemoval, {{"/protocol/verification", {}}});
+  if (config.protocol.reputation) change = change + set_fields(kRemoval, {{"/protocol/reputation", {}}});
   if (config.protocol.coordinator_speed_flops)
-    change = change + set_fields(kNone, {{"/protocol/coordinator_speed", {}}});
+    change = change + set_fields(kRemoval, {{"/protocol/coordinator_speed", {}}});
   return change;
 }
 
-// Returns the fitted deadline for ratings, if the written one is longer and some validator keeps the others waiting.
+// Returns the change that shortens the deadline for ratings to a small multiple of the time that the answering
+// validators need. It is empty if that saves no time.
 Change shorter_rating_deadline(const experiment::ExperimentConfig& config, const Comparison& comparison) {
   static const config::FieldOptions kFitted{.relief = config::becomes("", kRatingDeadlineLimit)};
   if (!config.consensus) return {};
@@ -96,6 +99,7 @@ Change shorter_rating_deadline(const experiment::ExperimentConfig& config, const
   const std::optional<double> needed_s = comparison.evaluator().time_of_validators_s(comparison.nodes(), {});
   if (!needed_s) return {};
   const double fitted_s = with_digits(kMinFittedMultiple * *needed_s, 2);
+  // The new deadline must be shorter than the written one, and than the present wait for votes in an epoch.
   const double waited_s = comparison.base().wait_s("wait_votes_s") * static_cast<double>(ratings->rounds_per_epoch);
   if (fitted_s >= std::min(written_s, waited_s)) return {};
   return set_fields(kFitted, {{"/consensus/rating_deadline", quantity_word(fitted_s, config::Dimension::duration)}});
@@ -111,14 +115,15 @@ Change joined_changes(std::span<const Change> changes) {
 
 ReliefSearch::ReliefSearch(const experiment::ExperimentConfig& config, const Comparison& comparison)
     : config_(config), comparison_(comparison) {
-  // Count stake as a limit only if no speeds multiply the weights. Otherwise equal weights are work by speed, which is
-  // a design of its own.
+  // Count stake as a limit only if the allocation ignores speeds. Otherwise its relief, equal weights, would divide the
+  // work by speed, which is a design of its own.
   const bool has_stake_limit = std::ranges::count(limits_of(config), Limit::stake) > 0 &&
                                config.allocation_or_default().speed == stake::SpeedSource::none;
   for (FieldChange& changed : reliefs_of(config)) {
     if (changed.limit() == name_of(Limit::stake) && !has_stake_limit) continue;
     // Keep a time limit only if a longer value helps.
-    if (changed.kind() == config::Relief::Kind::shortens) {
+    const bool is_limit_of_time = changed.kind() == config::Relief::Kind::shortens;
+    if (is_limit_of_time) {
       std::optional<FieldChange> longer = comparison.lengthened(changed);
       if (!longer) continue;
       changed = std::move(*longer);
@@ -132,7 +137,7 @@ ReliefSearch::ReliefSearch(const experiment::ExperimentConfig& config, const Com
 }
 
 std::vector<NamedLimit> ReliefSearch::further_limits() {
-  // List the limits that the descriptions of the fields name.
+  // List the limits of `limits_`, except those that the study's own trials lift.
   const std::vector<Limit> of_study = limits_of(config_);
   std::vector<NamedLimit> named;
   for (const Change& relief : limits_) {
@@ -141,18 +146,20 @@ std::vector<NamedLimit> ReliefSearch::further_limits() {
     if (!is_of_study) named.push_back({name, relief});
   }
 
-  // Keep only the first field of the relief of the rounding, if that gains more without the finer shards. These give
-  // more miners work, whose results may take more time than the better balance saves.
+  // The relief of the rounding is D'Hondt's rule, followed by finer shards. Keep only the rule if it gains more alone.
+  // Finer shards give more miners work, whose results may take more time than the better balance saves.
   auto [mismatch, rounding] = imbalance_limits(config_, comparison_.base());
   if (rounding.size() > 1) {
     const Comparison miniature = comparison_.in_miniature();
     const bool gains_more_alone = miniature.gain({rounding.front()}) > miniature.gain(rounding);
     if (gains_more_alone) rounding.resize(1);
   }
+
+  // The relief of the stragglers consists of all fields "slowdown".
   Change slowdowns = joined_changes(limits_);
   std::erase_if(slowdowns, [](const FieldChange& field) { return field.path.back() != "slowdown"; });
 
-  // Add the limits that no description names, as far as they apply.
+  // Add these and the other limits that belong to no single field. An empty relief means that one does not apply.
   const auto add = [&](std::string_view name, Change relief) {
     if (!relief.empty()) named.push_back({name, std::move(relief)});
   };
@@ -166,8 +173,8 @@ std::vector<NamedLimit> ReliefSearch::further_limits() {
   return named;
 }
 
-// Returns a change with its gain. One field may make the change of a whole limit illegal or harmful, and then the
-// better half is returned. \param depth how often a change may be halved.
+// Returns a change with its gain. If the gain is 0, one field may have made the change illegal or harmful, so it
+// returns the better half of the fields instead. \param depth how often a change may be halved.
 ProposedChange ReliefSearch::best_part(const Change& change, int depth) {
   const double gain = comparison_.gain(change);
   const bool may_halve = change.size() >= 2 && depth != 0 && !comparison_.is_stalled();
@@ -188,7 +195,8 @@ std::vector<ProposedChange> ReliefSearch::search() {
       map_together(advisable, [this](const Change& relief) { return best_part(relief, kMaxHalvings); });
   std::ranges::stable_sort(tried, std::greater<>{}, &ProposedChange::gain);
 
-  // Find the best gain without more shards. These are another job, so their gain must not hide the limits of this one.
+  // Find the best gain, but skip a change that adds shards. That is a larger job, whose gain would hide the limits of
+  // the user's job.
   double best_gain = 0;
   for (const ProposedChange& change : tried) {
     const bool adds_shards = change.complete.front().kind() == config::Relief::Kind::one_per_miner;
@@ -206,8 +214,10 @@ std::vector<ProposedChange> ReliefSearch::search() {
   constexpr double kMinCombinedGain = 1.25;
   if (best_gain >= kClearGain || advisable.size() < 2) return changes;
   const double combined_gain = comparison_.gain(joined_changes(advisable));
+  // If single limits gain already, the combination must clearly beat the best of them.
   const double required_gain = changes.empty() ? kMinCombinedGain : kClearGain * best_gain;
   if (combined_gain < required_gain) return changes;
+  // Drop the limits that add little to the combined gain.
   const Change needed = Narrowing{comparison_, advisable, part_of_gain(combined_gain, kKeptByFewerFields)}.run();
   changes.push_back(smallest(needed, kLargestPurchase));
   return changes;
@@ -218,15 +228,15 @@ ProposedChange ReliefSearch::smallest(const Change& all, double max_factor) {
   const auto gain_to_keep = [&](const Change& change, double share) {
     return std::max(kLeastGain, part_of_gain(comparison_.gain(change), share));
   };
-  // Drop the fields that add little to the gain, and limit the purchases.
+  // Drop the fields that add little to the gain, and cap each purchase at `max_factor`.
   std::vector<Change> single_fields;
   for (const FieldChange& changed : all) single_fields.push_back({changed});
   ProposedChange change;
   change.complete = Narrowing{comparison_, single_fields, gain_to_keep(all, kKeptByFewerFields)}.run();
   change.moderate = within_factor(change.complete, max_factor);
 
-  // Find a small factor for the values: start at the gain, and grow until it is enough. If one field causes all of the
-  // time, a gain of g needs a change of that field by the factor g. If it causes only a part, it needs a larger change.
+  // Try ever larger factors by which to change the values, and take the first that keeps nearly all of the gain. Begin
+  // with the gain itself: even a field that causes all of the time must change by a factor g to gain g.
   double first_factor = kFirstFactorIfStalled;
   if (!comparison_.is_stalled()) first_factor = std::max(1.0, comparison_.gain(change.moderate));
   const double wanted_gain = gain_to_keep(change.moderate, kKeptByModerateValues);

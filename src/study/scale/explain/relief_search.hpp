@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Finds the fields that hold a network of one size back, by relieving them (config/relief.hpp).
+/// Finds the fields that hold a network of one size back, by relieving them (config/relief.hpp). A field's
+/// *relief* is the change that removes its effect, such as a latency of almost 0. A *limit* names the fields with one
+/// kind of effect, such as the links. A *purchase* is a change that makes hardware faster.
 #pragma once
 
 #include "study/judge/decision.hpp"
@@ -12,6 +14,7 @@
 
 namespace stakemine::study {
 
+/// A change with this gain is so good that no larger change is sought.
 inline constexpr double kClearGain = 2;
 /// Changes gain alike if the weaker one has this share of the gain of the other.
 inline constexpr double kAlikeGain = 0.75;
@@ -57,7 +60,7 @@ class ReliefSearch {
 
   const experiment::ExperimentConfig& config_;
   const Comparison& comparison_;
-  std::vector<Change> limits_;  // the changes, grouped by their limits
+  std::vector<Change> limits_;  // one entry for each limit, with the reliefs of all its fields
 };
 
 }  // namespace stakemine::study

@@ -12,8 +12,8 @@
 namespace stakemine::study {
 namespace {
 
-// Replaces the name of the nodes' links in `limits` by the names of the links that the change means. That limit also
-// covers the links between regions or in a graph.
+// Replaces the general name for all links in `limits` by one name for each kind of link that the change relieves, such
+// as those of the nodes, between regions or in a graph.
 void name_links(const ProposedChange& change, const experiment::ExperimentConfig& config, const Comparison& comparison,
                 std::vector<std::string>& limits) {
   const std::string_view all_links = name_of(Limit::links);
@@ -60,8 +60,8 @@ void name_relieved_limit(ProposedChange& change, const experiment::ExperimentCon
   }
   if (strongest.empty()) return;
 
-  // Let a change keep its limit if it gains clearly more than that. Compression, for example, relieves all links at
-  // once.
+  // Keep the present name if the change gains clearly more than the strongest relief, which then cannot explain it.
+  // Compression, for example, relieves all links at once.
   const std::string_view strongest_limit = strongest.front().limit();
   if (change.limit != strongest_limit && !comparison.is_stalled()) {
     const bool gains_more = comparison.gain(change.moderate) >= kLeastGain * comparison.gain(strongest);
@@ -78,6 +78,7 @@ std::optional<Remedy> remedy_of_change(ProposedChange change, const experiment::
   std::optional<Remedy> remedy = comparison.evaluator().confirm(comparison.nodes(), change.moderate, evidence);
   if (!remedy) return remedy;
   remedy->kind = change.kind;
+  // A purchase or an upgrade of the weakest machines always needs hardware.
   remedy->adds_hardware = change.adds_hardware || change.kind != AdviceKind::design;
   remedy->caution = fmt::to_string(fmt::join(cautions_of(change.moderate, config), " "));
   // Drop the idle share of an asynchronous run, whose rounds have only a few updates.
@@ -96,9 +97,9 @@ std::optional<Remedy> remedy_of_change(ProposedChange change, const experiment::
   if (has_named_limit) remedy->limits = {std::string{change.limit}};
   name_links(change, config, miniature, remedy->limits);
 
-  // Measure the share of the time that the limit causes. If the limit is named, use only its relief, because a change
-  // of the design may also save time that belongs to other limits.
+  // If the remedy is measured by its time, add the share of the time that its limit causes.
   if (remedy->metric == "virtual_time_s") {
+    // For a named limit, use only its relief. The advised change may also save time that belongs to other limits.
     const Change& relief = has_named_limit ? change.complete : change.moderate;
     remedy->time_share = miniature.saved_share(relief, change.complete);
   }
@@ -113,6 +114,7 @@ std::optional<ProposedChange> proposal_of(Designs& designs, const ScaleDesign& d
   const std::vector<ProbePair> pairs = paired_runs(designs.screen({design.nodes}).runs, designs.screen(design).runs);
   if (pairs.empty()) return std::nullopt;
   if (!is_promised) {
+    // The aims are to reach a target, to be faster, and to lose less work.
     const bool achieves_aim = best_aim(pairs).second.holds;
     if (!achieves_aim || designs.is_vetoed(design)) return std::nullopt;
   }
@@ -128,7 +130,7 @@ std::optional<ProposedChange> proposal_of(Designs& designs, const ScaleDesign& d
   const bool changes_links = !of_limit(fields, name_of(Limit::links)).empty();
   if (changes_links) change.kind = AdviceKind::purchase;
   for (const auto& [setting, value] : designs.applied(design).entries) {
-    if (value.change.empty()) continue;
+    if (value.change.empty()) continue;  // It is the written value.
     if (value.role == DesignRole::hardware) change.adds_hardware = true;
     if (value.role == DesignRole::levelling) change.kind = AdviceKind::level;
     change.relieves.insert(change.relieves.end(), value.relieves.begin(), value.relieves.end());
@@ -146,7 +148,7 @@ std::optional<Remedy> remedy_of_design(Designs& designs, const ScaleDesign& desi
   if (is_promised) {
     change->complete = *promised;
     change->moderate = *promised;
-    // Give the time limits as FieldChange::set, so that the confirmation does not lengthen them.
+    // Fix the time limits. The confirmation lengthens no field whose values are given in its `set`.
     for (FieldChange& field : change->moderate)
       if (is_time_limit(field)) field.set = overrides_of({&field, 1});
   }
@@ -160,10 +162,11 @@ std::vector<std::string> cautions_of(const Change& change, const experiment::Exp
     if (!sentence.empty() && std::ranges::count(cautions, sentence) == 0) cautions.emplace_back(sentence);
   };
   for (const FieldChange& field : change) {
-    add(field.field->relief.caution);
-    add(field.caution);
+    add(field.field->relief.caution);  // from the description of the field
+    add(field.caution);                // of this particular value
     if (config.prices && field.path.front() == "miners") add("The cost assumes that the price of a miner stays.");
     if (config.prices && field.limit() == name_of(Limit::links)) add("The cost leaves out the faster links.");
+    // The field has a distribution, which the change replaces instead of scaling it.
     if (field.is_drawn && !field.keeps_shape) add("One value replaces a whole table.");
     const char* const price_key = missing_price(field, config);
     if (price_key != nullptr) add(fmt::format("The cost leaves out these machines; set `/prices/{}`.", price_key));

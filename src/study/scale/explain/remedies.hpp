@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Turns a change into an entry of advice.json: it confirms the change, and names its limit and its cautions.
+/// Such an entry is a *remedy*. A *limit* names what holds a network back, and its *relief* is the change that removes
+/// it. Of a ProposedChange, `moderate` is what is advised, and `complete` relieves its limit as far as possible.
 #pragma once
 
 #include "study/scale/evaluate/designs.hpp"
@@ -16,10 +18,11 @@ namespace stakemine::study {
                                                      const Comparison& comparison, Evidence evidence);
 
 /// Returns the change of a design; nothing unless it achieves an aim under the seeds of the search.
-/// \param is_promised a winner has passed better tests than that.
+/// \param is_promised skips that test and the vetoes, for a winner, which has passed better tests.
 [[nodiscard]] std::optional<ProposedChange> proposal_of(Designs& designs, const ScaleDesign& design,
                                                         bool is_promised = false);
-/// Does both steps. \param promised replaces the design's change if it is not null. Its time limits stay as they are.
+/// Calls proposal_of(), and then remedy_of_change().
+/// \param promised a winner's change, which replaces that of the design; may be null. Its time limits stay as they are.
 [[nodiscard]] std::optional<Remedy> remedy_of_design(Designs& designs, const ScaleDesign& design, Evidence evidence,
                                                      const Change* promised = nullptr);
 

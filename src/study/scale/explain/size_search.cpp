@@ -39,8 +39,9 @@ void drop_idle_fields(ProposedChange& change, const Comparison& comparison) {
     if (dropped == 0 || fewer.empty()) return;
     if (comparison.gain(fewer) < wanted_gain) return;
     std::erase_if(change.complete, is_dropped);
-    // If nothing is left of the complete relief, let the remaining fields stand for it.
+    // If nothing is left of the complete relief, begin anew with the remaining fields. `moderate` is set below.
     if (change.complete.empty()) change = {.complete = fewer, .moderate = {}, .kind = change.kind};
+    // A purchase may become another kind of advice without the dropped fields.
     if (change.kind == AdviceKind::purchase) change.kind = advice_kind_of(fewer);
     change.gain = comparison.gain(fewer);
     change.moderate = std::move(fewer);
@@ -70,12 +71,13 @@ std::optional<ProposedChange> best_levelling(const experiment::ExperimentConfig&
   const bool needs_best = typical_gain < kClearGain && gain_of(levellings.to_best) > kLeastGain * typical_gain;
   const Change& all = needs_best ? levellings.to_best : levellings.to_typical;
   if (gain_of(all) < kLeastGain) return std::nullopt;
-  ProposedChange change = reliefs.smallest(all, std::numeric_limits<double>::infinity());
+  constexpr double kAnyFactor = std::numeric_limits<double>::infinity();
+  ProposedChange change = reliefs.smallest(all, kAnyFactor);
   change.kind = AdviceKind::level;
   return change;
 }
 
-// Searches the fields that have a relief, in short runs if that is possible.
+// Returns the best levelling and the reliefs that gain enough. It searches in short runs if that is possible.
 std::vector<ProposedChange> levellings_and_purchases(const experiment::ExperimentConfig& config,
                                                      const Comparison& whole) {
   const Comparison comparison = whole.in_short_runs();
@@ -98,15 +100,15 @@ std::vector<ProposedChange> levellings_and_purchases(const experiment::Experimen
   return kept;
 }
 
-// Lists the settings that gain alone. The values of one setting, such as two sizes of chunks, are alternatives. So only
-// the best of each role is listed, and a trade-off only if it is the best of all.
+// Lists the settings that gain alone.
 std::vector<ProposedChange> single_settings(Designs& designs, std::uint64_t nodes) {
   const Screened written = designs.screen({nodes});
   const RoleRange roles{DesignRole::setting, DesignRole::trade_off};
   std::vector<ProposedChange> changes;
   std::map<AdviceGroup, std::set<DesignRole>> listed_roles_by_group;
-  // The neighbours come in the order of their results, the best first.
-  for (const auto& [neighbour, result] : designs.screen_neighbours(written, {}, roles)) {
+  // The neighbours come with the best first. Those of one group, such as two sizes of chunks, are alternatives. So list
+  // only the first of each role in a group, and a trade-off only if nothing else of its group is listed.
+  for (const auto& [neighbour, result] : designs.screen_neighbours(written, /*start=*/{}, roles)) {
     const DesignRole role = designs.applied(result.design).role;
     std::set<DesignRole>& listed_roles = listed_roles_by_group[neighbour.group];
     const bool is_beaten_trade_off = role == DesignRole::trade_off && !listed_roles.empty();
@@ -159,7 +161,8 @@ std::vector<LimitGain> gains_of_longer_limits(const std::vector<ProposedChange>&
   std::vector<LimitGain> gains;
   for (const ProposedChange& change : settings) {
     const FieldChange& field = change.moderate.front();
-    const bool lengthens_limit = field.kind() == config::Relief::Kind::shortens && field.target > field.current;
+    const bool is_limit_of_time = field.kind() == config::Relief::Kind::shortens;
+    const bool lengthens_limit = is_limit_of_time && field.target > field.current;
     if (!lengthens_limit) continue;
     const std::optional<SpeedFactor> factor = comparison.factor(change.moderate);
     if (factor) gains.push_back({std::string{field.limit()}, *factor, overrides_of(change.moderate)});
@@ -211,6 +214,7 @@ LimitingFields limiting_fields(Evaluator& evaluator) {
     limiting.shared_links = search.smallest(links, kLargestPurchase).complete;
   }
 
+  // Find longer values for the time limits within which no update arrives.
   for (const FieldChange& limit : of_limit(reliefs, "time limits")) {
     std::optional<FieldChange> longer = comparison->lengthened(limit);
     if (longer) limiting.time_limits.push_back(std::move(*longer));
@@ -241,6 +245,7 @@ SizeAdvice advise_size(Designs& designs, std::uint64_t nodes) {
   if (is_large(evaluator.study())) advice.unlisted_changes = keep_affordable(changes, evaluator, nodes);
   advice.remedies = tested_remedies(changes, config, comparison);
 
+  // If nothing else helps, test whether faster miners would.
   if (advice.remedies.empty() && advice.unlisted_changes == 0) {
     const double gain_of_faster_miners = comparison.in_miniature().gain(faster_miners(config));
     advice.only_faster_miners_help = gain_of_faster_miners >= kLeastGain;
@@ -249,6 +254,7 @@ SizeAdvice advise_size(Designs& designs, std::uint64_t nodes) {
 }
 
 std::optional<BeforeAndAfter> effect_of_noise(Evaluator& evaluator, std::uint64_t nodes) {
+  // Noise matters only if miners share a link, and have such equal speeds that they always use it at the same time.
   const std::optional<Probe> base = evaluator.first_run(nodes, {}, Length::written);
   if (!base || !base->shares_a_link || !base->round_s) return std::nullopt;
   const experiment::ExperimentConfig config = base_of_size(evaluator.study(), nodes);

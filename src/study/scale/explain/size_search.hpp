@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Diagnoses one size of a network: what each setting, levelling or purchase gains alone.
+/// Diagnoses one size of a network: what each setting, levelling or purchase gains alone. A *levelling* brings the
+/// worst group, link or region up to the others, and a *purchase* makes hardware faster for all. A *relief* is the
+/// change that removes a limit. Of a ProposedChange, `moderate` is what is advised, and `complete` is the full relief.
 #pragma once
 
 #include "study/scale/evaluate/designs.hpp"
@@ -19,7 +21,7 @@ struct SizeAdvice {
 /// Finds the changes that gain alone at this size, and confirms them on new seeds.
 [[nodiscard]] SizeAdvice advise_size(Designs& designs, std::uint64_t nodes);
 
-/// Returns SizeLimits::round_s_with_noise.
+/// Returns the time of a round without and with noise in the miners' speeds; nothing unless it differs notably.
 [[nodiscard]] std::optional<BeforeAndAfter> effect_of_noise(Evaluator& evaluator, std::uint64_t nodes);
 
 }  // namespace stakemine::study
