@@ -285,6 +285,11 @@ class Yardstick(StudyCase):
             text, harm = score(judge, *draw_shipped(judge, 1, number))
             self.assertEqual(harm, {"slower": [], "outcome": [], "brittle": []}, text)
 
+    def test_asynchronous_votes_survive_longer_latencies(self):
+        judge = Judge(Program(PROGRAM, self.folder))
+        text, harm = score(judge, *draw_shipped(judge, 8161, 39))
+        self.assertEqual(harm["brittle"], [], text)
+
     def test_it_finds_a_planted_deadline_for_ratings(self):
         judge = Judge(Program(PROGRAM, self.folder))
         judge.run(RATED | {"consensus": {"type": "yuma", "rating_deadline": "30 s"}}, 1)

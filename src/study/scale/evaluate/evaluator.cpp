@@ -303,6 +303,11 @@ std::vector<config::Override> Evaluator::made_calm(Change change, std::uint64_t 
   std::erase_if(change, is_time_limit);
   std::vector<config::Override> set = without_faults(with_rounds(change, rounds));
   set.push_back({{"protocol", "deadline"}, kNoDeadlineS});
+  // Make the run synchronous, because only such a round waits for the slowest miner and for all votes.
+  if (study_.base().protocol.is_asynchronous()) {
+    set.push_back({{"protocol", "mode"}, "synchronous"});
+    set.push_back({{"protocol", "asynchronous"}, config::Value{}});  // Null removes the field.
+  }
 
   const std::vector<experiment::MinerGroup>& miners = study_.base().miners;
   for (std::size_t group = 0; group < miners.size(); ++group) {
@@ -346,13 +351,7 @@ std::optional<double> Evaluator::time_of_work_s(std::uint64_t nodes, const Chang
                                                 Fidelity fidelity) {
   // Try a single round, and then the config's rounds. A single round is illegal if an epoch has several.
   for (const std::uint64_t rounds : {std::uint64_t{1}, study_.base().rounds}) {
-    std::vector<config::Override> set = made_calm(change, rounds);
-    // Make the run synchronous, because only such a round tells how long the slowest miner works.
-    if (study_.base().protocol.is_asynchronous()) {
-      set.push_back({{"protocol", "mode"}, "synchronous"});
-      set.push_back({{"protocol", "asynchronous"}, config::Value{}});  // Null removes the field.
-    }
-    const std::optional<Probe> calm = calm_run(nodes, set, fidelity);
+    const std::optional<Probe> calm = calm_run(nodes, made_calm(change, rounds), fidelity);
     if (!calm) continue;
     const double round_s = calm->round_s.value_or(kNoDeadlineS);
     if (round_s >= kNoDeadlineS) return std::nullopt;  // The round never ends by itself.
@@ -363,6 +362,8 @@ std::optional<double> Evaluator::time_of_work_s(std::uint64_t nodes, const Chang
 
 std::optional<double> Evaluator::time_of_validators_s(std::uint64_t nodes, const Change& change) {
   const std::optional<consensus::RatingOptions> ratings = ratings_of(study_.base());
+  // An asynchronous epoch has other updates to rate than that of the synchronous run below.
+  if (ratings && study_.base().protocol.is_asynchronous()) return std::nullopt;
   const std::uint64_t rounds_of_epoch = ratings ? ratings->rounds_per_epoch : 1;
   std::vector<config::Override> set = made_calm(change, rounds_of_epoch);
   if (ratings) set.push_back({{"consensus", "rating_deadline"}, kNoDeadlineS});
@@ -370,7 +371,7 @@ std::optional<double> Evaluator::time_of_validators_s(std::uint64_t nodes, const
   if (!calm || calm->missed_ratings > 0) return std::nullopt;
   // wait_s() is a mean over the rounds, so multiply it by the rounds of the epoch.
   const double epoch_s = calm->wait_s("wait_votes_s") * calm->rounds.value_or(1);
-  if (epoch_s <= 0) return std::nullopt;  // Asynchronous miners do not wait for ratings.
+  if (epoch_s <= 0) return std::nullopt;  // No round waits for validators.
   return std::max(epoch_s, shortest_wait_s(nodes, *calm));
 }
 
