@@ -9,8 +9,8 @@
 namespace stakemine::protocol {
 namespace {
 
-// Returns whether two copies will have equal numbers. Attackers make their numbers only when the round ends, so the
-// miners' behaviours decide.
+// Predicts from the miners' behaviours whether two copies will be equal. Their values cannot be compared yet, because
+// attackers forge them only when the round ends.
 bool copies_will_agree(const Population& population, const WorkPiece::Copy& first, const WorkPiece::Copy& second) {
   const MinerIndex first_miner = first.ended.record.miner;
   const MinerIndex second_miner = second.ended.record.miner;
@@ -88,19 +88,20 @@ bool OwedWork::needs_another(const WorkPiece& piece) const {
   const std::size_t max_retries = parts_.setup.protocol.reassign;
   const std::size_t max_asked = std::min<std::size_t>(most_copies() + max_retries, parts_.population.size());
   if (piece.asked.size() >= max_asked) return false;
-  // If no update has arrived, the piece needs a retry while one is left.
-  if (piece.copies.empty()) return piece.asked.size() <= max_retries;
+  // If no update has arrived, the piece needs a retry while one is left. The first miner asked was no retry.
+  if (piece.copies.empty()) return piece.asked.size() < 1 + max_retries;
   if (piece.copies.size() >= most_copies()) return false;
 
-  // Ask the verification whether it needs more copies. It takes equal values for equal updates, so give each copy the
-  // index of the first copy that agrees with it.
+  // Describe the copies to the verification, and ask whether it needs more.
   std::vector<UpdateCopy> copies;
   for (const WorkPiece::Copy& copy : piece.copies) {
     const auto agrees = [&](const WorkPiece::Copy& other) { return copies_will_agree(parts_.population, copy, other); };
     const auto first_agreeing = std::ranges::find_if(piece.copies, agrees);
+    // Copies that agree must get the same `value`, so use the index of the first of them.
+    const auto value = static_cast<std::size_t>(first_agreeing - piece.copies.begin());
     const MinerIndex miner = copy.ended.record.miner;
-    copies.push_back({.value = static_cast<std::size_t>(first_agreeing - piece.copies.begin()),
-                      .passed = round_.checks_passed.empty() ? 0 : round_.checks_passed[miner]});
+    const std::uint64_t checks_passed = round_.checks_passed.empty() ? 0 : round_.checks_passed[miner];
+    copies.push_back({.value = value, .passed = checks_passed});
   }
   return parts_.setup.verification->judge(copies, piece.draw).kind == Verdict::Kind::more;
 }

@@ -9,16 +9,21 @@ namespace stakemine::protocol {
 
 // A null handle is stored as an update without values.
 void UpdateHandle::serialize(Archive& archive) {
-  // Save the handle's update if it has one. Otherwise save the empty `temporary`, or read into it.
-  OrderedUpdate temporary;
-  const bool saves_update = get() != nullptr && !archive.reads();
-  OrderedUpdate& update = saves_update ? *get() : temporary;
-  archive(update.values, update.true_values, update.reported_samples);
-  if (!archive.reads()) return;
-  if (temporary.values.empty()) {
+  const auto serialize_update = [&archive](OrderedUpdate& update) {
+    archive(update.values, update.true_values, update.reported_samples);
+  };
+  if (!archive.reads()) {
+    OrderedUpdate without_values;
+    serialize_update(get() != nullptr ? *get() : without_values);
+    return;
+  }
+
+  OrderedUpdate loaded;
+  serialize_update(loaded);
+  if (loaded.values.empty()) {
     reset();
   } else {
-    *this = {std::make_shared<OrderedUpdate>(std::move(temporary))};
+    *this = {std::make_shared<OrderedUpdate>(std::move(loaded))};
   }
 }
 

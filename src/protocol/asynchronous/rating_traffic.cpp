@@ -35,14 +35,14 @@ engine::Responses RatingTraffic::ask(RoundStage& stage) {
   for (std::size_t target = 0; target < arrivals_.size(); ++target) {
     const engine::Body body = predict_rating(stage, target, due);
     if (arrivals_[target] != kNever) ++responses.count;
-    // The slot includes the round, because errands of earlier rounds may still be open.
+    // Give each round its own slots, because errands of earlier rounds may still be open.
     const auto slot = static_cast<std::uint32_t>(round_.number * arrivals_.size() + target);
     errands.push_back({.target = request.targets[target],
                        .slot = slot,
                        .tag = request.tag,
                        .bytes = request.bytes[target],
                        .timeout = request.timeout,
-                       .is_served_by_node = false,
+                       .is_served_by_node = false,  // serve() needs the coordinator's thread.
                        .body = body});
   }
   parts_.post->send(*this, errands);
@@ -54,29 +54,30 @@ engine::Responses RatingTraffic::ask(RoundStage& stage) {
 engine::Body RatingTraffic::predict_rating(RoundStage& stage, std::size_t target, VirtualTime due) {
   constexpr std::uint64_t kMaxResponseBytes = std::numeric_limits<std::uint32_t>::max();
   const Request& request = round_.request;
-  const std::uint32_t node = miner_of(request.targets[target]);
-  const bool have_equal_size = request.response_bytes.size() == 1;
-  const std::uint64_t bytes_back = request.response_bytes[have_equal_size ? 0 : target];
+  const std::uint32_t node = miner_of(request.targets[target]);  // the validator's node
+  const bool has_one_size_for_all = request.response_bytes.size() == 1;
+  const std::uint64_t bytes_back = request.response_bytes[has_one_size_for_all ? 0 : target];
   RatingBody body{.tag = request.tag,
                   .response_bytes = static_cast<std::uint32_t>(std::min(bytes_back, kMaxResponseBytes))};
 
   // Let the request reach the validator, and let the validator work on it.
   const Population::LinkBytes download{.to_node = static_cast<double>(request.bytes[target])};
-  const VirtualTime asked = predict_arrival(node, network::Direction::to_node, round_.request_sent, download);
-  if (asked == kNever) return engine::Body::of(body);  // The request is lost.
-  const std::optional<Duration> busy = stage.respond(round_, target, asked);
+  const VirtualTime request_arrival = predict_arrival(node, network::Direction::to_node, round_.request_sent, download);
+  if (request_arrival == kNever) return engine::Body::of(body);  // The request is lost.
+  const std::optional<Duration> busy = stage.respond(round_, target, request_arrival);
   if (!busy) return engine::Body::of(body);  // The validator does not respond.
   const auto busy_s = static_cast<float>(seconds(*busy));
   body.busy_bits = std::bit_cast<std::uint32_t>(busy_s);
 
   // Count the rating if its response arrives in time.
   const Population::LinkBytes upload{.from_node = static_cast<double>(bytes_back)};
-  const VirtualTime arrival = predict_arrival(node, network::Direction::to_hub, later(asked, *busy), upload);
-  if (arrival < due) {
-    arrivals_[target] = arrival;
-    // The real request may arrive later than predicted by this slack, and the rating is still in time.
-    const Duration slack = due - arrival;
-    if (due != kNever) body.latest_arrival = asked + slack;
+  const VirtualTime departure = later(request_arrival, *busy);
+  const VirtualTime response_arrival = predict_arrival(node, network::Direction::to_hub, departure, upload);
+  if (response_arrival < due) {
+    arrivals_[target] = response_arrival;
+    // The rating stays in time if the real request is delayed by no more than the slack.
+    const Duration slack = due - response_arrival;
+    if (due != kNever) body.latest_arrival = request_arrival + slack;
   }
   return engine::Body::of(body);
 }

@@ -51,12 +51,12 @@ class StepMatching {
   void serialize(Archive& archive) { archive(absent_, matched_, given_); }
 
  private:
-  // Returns a plan with the miners whose speeds are compared. Usually that is `plan`. If miners hold the data and only
-  // some of these clients work at a time, it has all clients that are present.
+  // Returns a plan with the miners whose speeds are compared. Usually that is `plan`. Clients (miners with data of
+  // their own) may take turns, so that `plan` has only a sample of them. Then all present clients are compared.
   [[nodiscard]] WorkPlan plan_to_compare(const WorkPlan& plan, std::span<const std::uint8_t> absent) const {
     const std::span<const ShardRange> owned = parts_.workload.shards_of_miners();
-    const auto clients = parts_.workload.clients();
-    const bool clients_take_turns = !owned.empty() && clients && clients->among(owned.size()) < owned.size();
+    const auto sample_size = parts_.workload.clients();  // how many clients work at a time
+    const bool clients_take_turns = !owned.empty() && sample_size && sample_size->among(owned.size()) < owned.size();
     if (!clients_take_turns) return plan;
     WorkPlan all;
     for (MinerIndex miner = 0; miner < owned.size(); ++miner) {

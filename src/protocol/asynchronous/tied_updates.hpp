@@ -22,9 +22,10 @@ namespace stakemine::protocol {
 inline void draw_place_of_last(std::deque<engine::Message>& inbox, std::uint64_t seed) {
   constexpr std::uint64_t kTiesNode = std::uint64_t{1} << 38U;  // No miner's own draws use this key.
   engine::Message& last = inbox.back();
-  // Find the tied updates at the end of the inbox. A message with another origin than the last update is a timer.
+  // Find the tied updates at the end of the inbox.
   const auto precedes_ties = [&](const engine::Message& message) {
-    return message.time < last.time || message.origin != last.origin;
+    const bool is_timer = message.origin != last.origin;  // All updates have the same origin.
+    return message.time < last.time || is_timer;
   };
   const auto first_tied = std::ranges::partition_point(inbox, precedes_ties);
   const auto tied = static_cast<std::uint64_t>(inbox.end() - first_tied);
