@@ -20,12 +20,12 @@ void EndedAssignment::enter(WorkBook& book, RoundState& round, std::span<const S
 
 EndedAssignment AssignmentJudge::decide(const OpenAssignment& open, Wait wait, const UsualWork& usual) const {
   wait.times = open.times;
-  // A missing response may be late if that is its outcome without any fault (`otherwise`), or if an aggregator had a
-  // time limit of its own.
   const bool is_missing = wait.arrived == kNever;
-  const bool may_be_late = is_missing && (wait.otherwise == WorkOutcome::late || messages_.pass_aggregators);
-  // Compute how long the miner would have needed alone, which may excuse it. This is impossible if no request travels,
-  // because a miner may then begin before it is asked.
+  const bool is_past_deadline = wait.otherwise == WorkOutcome::late;
+  // A response may also be late before the coordinator's deadline, because aggregators have deadlines of their own.
+  const bool may_be_late = is_missing && (is_past_deadline || messages_.pass_aggregators);
+  // A late miner may be excused by the times that it would have needed with its link to itself. They are unknown if no
+  // request travels, because the miner may then begin before it is asked.
   if (may_be_late && engine::requests_travel(messages_.travelling)) wait.alone = times_alone(wait.node, usual);
   const AssignmentRecord record = miners_.faults.judge(wait);
   return {record, open.effort, miners_.faults.share_done(record, open.effort.compute_s)};

@@ -43,8 +43,8 @@ double HeldResults::booked_s(MinerIndex miner, ShardRange shards) const {
   }
   const auto found = std::ranges::equal_range(results_, Key{miner, shards.first}, {}, &Result::key);
   STAKEMINE_ASSERT(!found.empty(), "each update of the plan has a receipt");
-  // Take the last result that has the key. If parts of a chunk were computed as backups, the result of the whole chunk
-  // replaces theirs.
+  // Two results have the same key if the miner has computed the start of a chunk as a backup, and later the whole
+  // chunk. The later result counts.
   return found.back().booked_s;
 }
 

@@ -47,15 +47,15 @@ bool divides_work(const Workload& workload, const WorkPlan& plan, double work_fl
 // \param work_flop is the work of all shards.
 double largest_load_in_shards(const Population& population, const Workload& workload, const WorkPlan& plan,
                               double work_flop) {
-  // Decide whether to weigh the shards by their work. Shards of data differ in work, because they have whole rows. A
-  // task whose updates have no values has no data.
-  const bool weighs_by_work = workload.update_size() > 0 && divides_work(workload, plan, work_flop);
+  // Shards of real data have whole rows, so their work differs slightly even if they are meant to be equal.
+  const bool has_real_data = workload.update_size() > 0;
+  const bool weighs_by_work = has_real_data && divides_work(workload, plan, work_flop);
   const double mean_shard_flop = work_flop / static_cast<double>(workload.shards());
   double largest = 0;
   for (std::size_t update = 0; update < plan.size(); ++update) {
     const MinerIndex miner = plan.miner[update];
     auto shards = static_cast<double>(plan.shards[update].count);
-    double relative_length = 1;
+    double relative_length = 1;  // the work of one of these shards, divided by that of the mean shard
     if (weighs_by_work && shards > 0)
       relative_length = workload.flops(miner, plan.shards[update]) / (shards * mean_shard_flop);
     if (!population.has_plain_hosts) {
@@ -96,9 +96,10 @@ ImbalanceTimes imbalance_of(const Population& population, const Workload& worklo
   const bool has_fixed_steps =
       workload.shards() > 1 && work_flop <= workload.flops(kAnyMiner, {.first = 0, .count = 1});
   if (has_fixed_steps) return {};
-  // Find the time per flop of the round with whole shards, to compare it with the times in `shares`.
-  const double by_whole_shards_s =
-      largest_load_in_shards(population, workload, plan, work_flop) / static_cast<double>(workload.shards());
+  // The times in `shares` are per flop of the round. Compute the same for the plan, which has whole shards: the slowest
+  // miner's share of all shards, divided by its speed.
+  const double shards_per_speed = largest_load_in_shards(population, workload, plan, work_flop);
+  const double by_whole_shards_s = shards_per_speed / static_cast<double>(workload.shards());
   return {.mismatch_s = work_flop * excess_time(shares.by_weight_s, shares.by_speed_s),
           .rounding_s = work_flop * excess_time(by_whole_shards_s, shares.by_weight_s)};
 }

@@ -24,7 +24,7 @@ class LostWorkTally {
   explicit LostWorkTally(const Workload& workload) : workload_(workload.share_of_work({}) ? &workload : nullptr) {}
 
   /// Counts the accepted updates of a round. Those of a miner must not be merged yet.
-  void accept(const WorkPlan& plan) {
+  void count_accepted(const WorkPlan& plan) {
     if (workload_ == nullptr) return;
     // The aggregation can reject an update only if it has values.
     const bool may_be_rejected = workload_->update_size() > 0;
@@ -34,7 +34,7 @@ class LostWorkTally {
       if (may_be_rejected) updates_.emplace_back(plan.miner[update], work);
     }
   }
-  /// Takes back accept() for these miners, because their updates are not finite. \param miners ascending.
+  /// Takes back count_accepted() for these miners, because their updates are not finite. \param miners ascending.
   void reject(std::span<const MinerIndex> miners) {
     const auto accepted = std::exchange(updates_, {});
     for (const auto& [miner, work] : accepted) {
@@ -43,7 +43,7 @@ class LostWorkTally {
       of_round_.lost += work;
     }
   }
-  /// Takes back accept(), because the round is void.
+  /// Takes back count_accepted(), because the round is void.
   void discard_round() { of_round_.accepted = 0; }
   /// Counts shards of an asynchronous round that verification has not accepted.
   void lose(ShardRange shards) { of_round_.lost += work_of(shards); }
@@ -85,7 +85,7 @@ class LostWorkTally {
 
   const Workload* workload_ = nullptr;  // null if the shards are equal
   Totals of_run_, of_round_;
-  std::vector<std::pair<MinerIndex, double>> updates_;  // the work of each update from accept() until reject()
+  std::vector<std::pair<MinerIndex, double>> updates_;  // the work of each update from count_accepted() until reject()
 };
 
 }  // namespace stakemine::protocol

@@ -24,9 +24,10 @@ void ModelHolders::send_changes(const Workload& workload, const WorkPlan& plan, 
   const std::uint64_t change_bytes = workload.model_change_bytes().value_or(whole_bytes);
   for (std::size_t i = 0; i < assignments.size(); ++i) {
     const MinerIndex miner = plan.miner[assignments.first_update_of(i)];
-    const std::size_t models = assignments.models_of(i);
-    const bool has_model = left_bytes_[miner] == 0;  // An earlier assignment of this round has brought it.
-    const std::uint64_t model_bytes = has_model ? change_bytes : needed_bytes_[miner];
+    const std::size_t models = assignments.models_of(i);  // It may carry one model for each of its updates.
+    // Each assignment carries at least the change, even if an earlier one of this round has brought the model.
+    const bool has_caught_up = left_bytes_[miner] == 0;
+    const std::uint64_t model_bytes = has_caught_up ? change_bytes : needed_bytes_[miner];
     assignments.bytes[i] = assignments.bytes[i] - models * whole_bytes + models * model_bytes;
   }
 }

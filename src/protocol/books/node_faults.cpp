@@ -23,13 +23,33 @@ std::optional<MissingMessage> missing_message(const Wait& wait, const Assignment
                                               const QueueTimes* queue) {
   // The missing message is the request if the node has not begun, and otherwise the response.
   const bool is_request = record.began == kNever;
-  const Duration queued = queue != nullptr ? queue->delay(wait.node, wait.tag) : Duration{0};
-  const VirtualTime departure = is_request ? wait.sent + queued : std::max(wait.sent, record.done);
+  // The request departs only when it has passed the coordinator's queue.
+  const Duration request_delay = queue != nullptr ? queue->delay(wait.node, wait.tag) : Duration{0};
+  const VirtualTime departure = is_request ? wait.sent + request_delay : std::max(wait.sent, record.done);
   const bool travels = is_request ? requests_travel(wait.travelling) : responses_travel(wait.travelling);
   if (!travels || departure > wait.ended) return std::nullopt;
   const network::Direction direction = is_request ? network::Direction::to_node : network::Direction::to_hub;
   const bool waits_in_queue = queue != nullptr && queue->has_reached(wait.node, wait.tag);
   return MissingMessage{direction, departure, waits_in_queue};
+}
+
+// Turns the coordinator's wait for a miner into the wait of the miner's aggregator.
+// \param passed_on is when the aggregator sent the request to the miner.
+Wait wait_of_aggregator(Wait wait, const network::TreePassage& passage, VirtualTime passed_on) {
+  const VirtualTime aggregator_stopped = passage.stopped;
+  if (passed_on <= aggregator_stopped) {
+    wait.sent = passed_on;
+    // If the aggregator stopped first, the miner's deadline was the aggregator's, which counts from `passed_on`.
+    if (wait.alone && aggregator_stopped < wait.ended) wait.alone->from = passed_on;
+    wait.ended = std::min(wait.ended, aggregator_stopped);
+  } else {
+    wait.times = {};  // The miner never got the request.
+  }
+  const bool is_needed = passage.fate != network::TreePassage::Fate::not_needed;
+  wait.otherwise = is_needed ? WorkOutcome::late : WorkOutcome::not_needed;
+  // Keep NodeFaults from drawing lost messages for this hop, because the passage says which were lost.
+  wait.travelling = engine::Travelling::none;
+  return wait;
 }
 
 }  // namespace
@@ -65,39 +85,30 @@ AssignmentRecord NodeFaults::judge(const Wait& wait) const {
   return is_missing_in_tree ? judge_in_tree(wait) : judge_own_hop(wait);
 }
 
-AssignmentRecord NodeFaults::judge_in_tree(Wait wait) const {
+AssignmentRecord NodeFaults::judge_in_tree(const Wait& coordinator_wait) const {
   using Fate = network::TreePassage::Fate;
   // The passage says what became of the miner's messages in the tree.
-  const network::TreePassage passage = tree_->passage_of(wait.node);
-  const VirtualTime sent = wait.sent;
-  const VirtualTime passed_on = tree_->sent_to(wait.node);  // when the miner's aggregator sent the request
-  // An update is `held_up` if it depended on the aggregators alone whether it was in time.
-  const bool finds_no_leader = passage.fate == Fate::held_up && leader_fails_ <= wait.ended;
+  const network::TreePassage passage = tree_->passage_of(coordinator_wait.node);
+  const VirtualTime passed_on = tree_->sent_to(coordinator_wait.node);  // when the miner's aggregator sent the request
   const bool was_asked = passed_on <= passage.stopped;  // `stopped` is when the aggregator ended its wait.
+  const bool aggregator_has_update = passage.was_taken;
 
-  // Turn the coordinator's wait into the wait of the miner's aggregator, and judge that.
-  if (was_asked) {
-    wait.sent = passed_on;
-    const bool aggregator_stopped_first = passage.stopped < wait.ended;
-    if (wait.alone && aggregator_stopped_first) wait.alone->from = passed_on;
-    wait.ended = std::min(wait.ended, passage.stopped);
-  } else {
-    wait.times = {};  // The miner never got the request.
-  }
-  wait.otherwise = passage.fate == Fate::not_needed ? WorkOutcome::not_needed : WorkOutcome::late;
-  wait.travelling = engine::Travelling::none;  // The tree knows which messages were lost.
+  // Judge the hop between the miner and its aggregator.
+  const Wait wait = wait_of_aggregator(coordinator_wait, passage, passed_on);
   AssignmentRecord record = judge_own_hop(wait);
-  record.sent = sent;
+  record.sent = coordinator_wait.sent;
 
-  // Keep that outcome if the miner failed before its aggregator had the update, or if the leader has failed.
-  if (record.outcome == WorkOutcome::down && !passage.was_taken) return record;
+  // Keep that outcome if the miner failed before it had delivered, or if the leader failed before that wait ended.
+  if (record.outcome == WorkOutcome::down && !aggregator_has_update) return record;
   if (leader_fails_ <= wait.ended) return record;
 
   // Excuse the miner if the cause lies above its hop.
-  const bool is_due_to_aggregators =
-      !was_asked || passage.was_taken || passage.fate == Fate::failed || passage.fate == Fate::held_up;
-  if (is_due_to_aggregators) {
-    const bool is_lost = passage.fate == Fate::failed || finds_no_leader;
+  const bool have_aggregators_failed = passage.fate == Fate::failed;
+  const bool have_aggregators_delayed = passage.fate == Fate::held_up;
+  if (!was_asked || aggregator_has_update || have_aggregators_failed || have_aggregators_delayed) {
+    // A delayed update is lost if the leader failed while the coordinator still waited for it.
+    const bool finds_no_leader = have_aggregators_delayed && leader_fails_ <= coordinator_wait.ended;
+    const bool is_lost = have_aggregators_failed || finds_no_leader;
     record.outcome = is_lost ? WorkOutcome::lost : wait.otherwise;
     record.is_missed = false;
     return record;
@@ -141,7 +152,8 @@ bool NodeFaults::excuses_lateness(const Wait& wait) const {
 }
 
 AssignmentRecord NodeFaults::judge_own_hop(const Wait& wait) const {
-  // Put the times of the record in order. With overlap, a miner begins before it is asked, and sends before it is done.
+  // Keep the record's times in order. A miner that overlaps computing with transfers may begin before it is asked, and
+  // its response may arrive before it is done.
   AssignmentRecord record{.miner = wait.node,
                           .sent = std::min(wait.sent, wait.times.began),
                           .began = wait.times.began,

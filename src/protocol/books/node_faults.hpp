@@ -111,7 +111,7 @@ class NodeFaults {
   /// Revises the record of a missing response by the faults of messages. `messages_` must not be null.
   void apply_message_faults(const Wait& wait, AssignmentRecord& record) const;
   /// Does the work of judge() for a miner in a tree whose response is missing.
-  [[nodiscard]] AssignmentRecord judge_in_tree(Wait wait) const;
+  [[nodiscard]] AssignmentRecord judge_in_tree(const Wait& coordinator_wait) const;
   [[nodiscard]] WorkTimes work_with_outages(std::uint32_t node, VirtualTime sent, VirtualTime arrival,
                                             Duration takes) const;
 

@@ -33,18 +33,19 @@ OffenceBook::OffenceBook(RunParts& parts)
 
 OffenceBook::Judged OffenceBook::judge(const RoundState& round) {
   Judged judged;
-  // Find the penalties for the round's offences. An offence may concern only a `share` of a miner's checked shards, and
-  // its penalty is then scaled by that share. Jail and a correlated penalty cannot be scaled. With them, the whole
-  // penalty applies if the offence `is_drawn`, which has the probability `share`.
+  // An offence may concern only a `share` of a miner's checked shards. Its penalty is then scaled by that share, unless
+  // it includes jail or a correlated penalty, which cannot be scaled.
   const bool is_divisible = penalties_.jail_rounds == 0 && penalties_.correlated.correlation == 0;
   for (const RoundOffence& offence : round.offences) {
-    if (offence.is_drawn) judged.offenders.push_back(offence.holder);
-    const bool is_slashed = parts_.payroll.setup().slashing && (is_divisible || offence.is_drawn);
+    // What cannot be scaled applies in full, but only with the probability `share`.
+    const bool counts_in_full = offence.is_drawn;
+    if (counts_in_full) judged.offenders.push_back(offence.holder);
+    const bool is_slashed = parts_.payroll.setup().slashing && (is_divisible || counts_in_full);
     if (!is_slashed) continue;
     judged.slashed.push_back(with_penalty(offence, round.number));
     if (is_divisible) judged.slashed.back().fraction *= offence.share;
   }
-  // With pieces, a miner may have several offences in a round, but it is slashed only once.
+  // Under /protocol/pieces, a miner may have several offences in a round, but it is slashed only once.
   if (parts_.setup.protocol.pieces) keep_worst_of_each_miner(judged.slashed, parts_.population.size());
   std::ranges::stable_sort(judged.slashed, {}, &incentive::Offence::kind);
   count_misses(round);
@@ -90,8 +91,8 @@ void OffenceBook::count_misses(const RoundState& round) {
 
 void OffenceBook::judge_downtime(Round round, Judged& judged) {
   if (!parts_.downtime) return;
-  // If the reward follows the weight, list the silent miners as offenders, so that they lose it. A miner is silent if
-  // it has missed its latest assignment. It is slashed only in an epoch in which it misses a time limit.
+  // A silent miner has missed its latest assignment in an earlier epoch, so it is not slashed again. But a reward by
+  // weight would still pay it. Listing it as an offender prevents that.
   const bool pays_for_weight = parts_.payroll.setup().rule->reads() == incentive::Evidence::weight;
   if (pays_for_weight) {
     for (const MinerIndex miner : parts_.downtime->still_silent()) judged.offenders.push_back(miner);

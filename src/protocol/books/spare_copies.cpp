@@ -15,6 +15,7 @@ namespace {
 // is skipped if one of its chosen updates is invalid too: the aggregation will find that one.
 void note_invalid_copies(RunParts& parts, RoundState& round, std::span<const std::size_t> chosen) {
   const auto is_invalid = [&](std::size_t update) { return !is_valid_update(round.updates.row(update)); };
+  // Collect the miners of all invalid updates, and then drop those whose chosen update is invalid.
   std::set<MinerIndex> offenders;
   for (std::size_t update = 0; update < round.plan.size(); ++update)
     if (is_invalid(update)) offenders.insert(round.plan.miner[update]);
@@ -52,8 +53,8 @@ DeliveredCopies merge_copies(const RunParts& parts, const RoundState& round, std
   if (parts.setup.protocol.replication.take == Take::majority)
     keep_updates(copies.plan, copies.updates, agreeing_copies(parts, round, chosen));
   parts.aggregator.merge_miners(copies.plan, copies.updates);
-  // Move each merged range inside the data. It is as long as all of the miner's ranges together, and so may reach
-  // beyond the last shard.
+  // A merged range is as long as all of its miner's ranges together, so it may reach beyond the last shard. Shorten and
+  // shift it until it fits.
   for (ShardRange& range : copies.plan.shards) {
     range.count = std::min(range.count, parts.workload.shards());
     range.first = std::min(range.first, parts.workload.shards() - range.count);

@@ -27,9 +27,10 @@ class UsefulTally {
   void add(const Work& work) { of_round_.add(work); }
   /// Adds an update that counts unless reject() names its miner.
   void add_unless_rejected(MinerIndex miner, const Work& work) { examined_.push_back({miner, work}); }
-  /// Counts accepted work, whether it is useful or not, until its round is closed or discarded.
-  void add_open(double flop) { open_flop_ += flop; }
-  [[nodiscard]] double open_flop() const { return open_flop_; }
+  /// Adds to a separate sum of all work that the current round has accepted, whether it is useful or not.
+  void add_accepted_in_round(double flop) { accepted_in_round_flop_ += flop; }
+  /// Returns that sum. It is 0 once the round is closed or discarded.
+  [[nodiscard]] double accepted_in_round_flop() const { return accepted_in_round_flop_; }
   /// Removes the updates of these miners, which are in ascending order.
   void reject(std::span<const MinerIndex> miners) {
     std::erase_if(examined_, [&](const Update& update) { return std::ranges::binary_search(miners, update.miner); });
@@ -37,7 +38,7 @@ class UsefulTally {
   /// Discards the work of the current round, because none of it reaches the model.
   void discard_round() {
     of_round_ = {};
-    open_flop_ = 0;
+    accepted_in_round_flop_ = 0;
     examined_.clear();
   }
   void close_round() {
@@ -48,7 +49,7 @@ class UsefulTally {
 
   /// The sum over the closed rounds.
   [[nodiscard]] const Work& total() const { return of_run_; }
-  void serialize(Archive& archive) { archive(of_run_, open_flop_); }
+  void serialize(Archive& archive) { archive(of_run_, accepted_in_round_flop_); }
 
  private:
   struct Update {
@@ -57,7 +58,7 @@ class UsefulTally {
   };
 
   Work of_run_, of_round_;
-  double open_flop_ = 0;
+  double accepted_in_round_flop_ = 0;
   std::vector<Update> examined_;  // of the current round
 };
 

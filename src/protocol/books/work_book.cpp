@@ -183,10 +183,11 @@ void WorkBook::close(Round round) {
   // Pass the records to the scheduler, the observers and the history.
   if (scheduler_ != nullptr) scheduler_->assignments_ended(round, records_);
   for (RecordObserver* observer : observers_) observer->round_recorded(records_, observed_sums_);
-  is_observed_ = std::ranges::any_of(observers_, &RecordObserver::wants_assignments);
+  is_observed_ = std::ranges::any_of(observers_, &RecordObserver::wants_assignments);  // for the next round
   observed_sums_.clear();
   if (wraps_at_) records_ = with_split_ranges(records_, *wraps_at_);
   if (history_ != nullptr) history_->assignments_ended(round, records_);
+  // The history also lists the requests for sums, after the assignments.
   if (history_ != nullptr && !requested_sums_.empty()) {
     const std::vector<AssignmentRecord> sums = std::exchange(requested_sums_, {});
     history_->assignments_ended(round, sums);

@@ -35,7 +35,7 @@ void WorkTally::count_late_extra(MinerIndex miner, std::uint64_t shards) {
 void WorkTally::count_accepted(const RoundState& round) {
   if (counted_round_ == round.number) return;
   counted_round_ = round.number;
-  book_.lost_work().accept(round.plan);
+  book_.lost_work().count_accepted(round.plan);  // It needs the accepted work to find the share that is lost.
   const Population& population = miners_.population;
   const Workload& workload = miners_.workload;
   UsefulTally& useful = book_.useful();
@@ -53,14 +53,16 @@ void WorkTally::count_accepted(const RoundState& round) {
       group = population.group[miner];
       is_honest = population.behavior(miner).is_honest();
     }
+    // Skip an attacker's invalid update. An honest miner has done its work even if its numbers are not finite.
     if (!is_honest && is_invalid(update)) continue;
     const double share = Miner{miners_, miner}.work_share(round);
     const UsefulTally::Work done{.shards = share * static_cast<double>(round.plan.shards[update].count),
                                  .flop = share * workload.flops(miner, round.plan.shards[update])};
     accepted_flops_[miner] += done.flop;
-    useful.add_open(done.flop);
-    // Do not count a forged update as useful. A dishonest miner forges its update, unless it only saves work or pauses
-    // its attack.
+    useful.add_accepted_in_round(done.flop);  // report() subtracts this if the round never closes.
+
+    // The work is also useful, unless the update is forged. A dishonest miner forges it, except if it only saves work
+    // or pauses its attack.
     const bool saves_work = share != 1;
     const bool is_forged = !is_honest && !saves_work && !round.is_paused_attacker(miner);
     if (is_forged) continue;
@@ -78,7 +80,7 @@ void WorkTally::count_destroyed(const RoundState& round, std::size_t update, con
     book_.count_destroyed(held->booked_s(round.plan.miner[update], shards));
     return;
   }
-  // Count the time of the miner's whole assignment. Without `accumulate`, the update is all of it.
+  // Without `accumulate`, the update was a whole assignment, so compute the time of that assignment again.
   const Miner miner{miners_, round.plan.miner[update]};
   const AssignedWork work = miner.assignment(shards, miner.work_share(round));
   book_.count_destroyed(miner.effort(work, round.number).compute_s);
@@ -88,7 +90,7 @@ void WorkTally::report(RunOutcome& outcome) const {
   outcome.shards = shards_assigned_;
   outcome.shortfalls = shortfalls_;
   // Subtract the work of a round in which the run has failed, because the run's time leaves that round out too.
-  outcome.work_flops = std::max(0.0, tree_sum(accepted_flops_) - book_.useful().open_flop());
+  outcome.work_flops = std::max(0.0, tree_sum(accepted_flops_) - book_.useful().accepted_in_round_flop());
 }
 
 }  // namespace stakemine::protocol
