@@ -14,7 +14,7 @@ namespace stakemine::protocol {
 namespace {
 
 // Returns the share of the cores' time in which they are idle while the miner works.
-// `work` may stand for the busiest core alone, and `total_flops` is the work of all cores.
+// \param work determines how long the miner works. \param total_flops is the work of all cores together.
 double idle_share_of_cores(const Population& population, const Computing& work, double total_flops) {
   const bool has_single_core = population.groups[population.group[work.miner]].host.cores == 1;
   if (has_single_core || work.flops <= 0) return 0;
@@ -76,23 +76,25 @@ OpenAssignment Miner::work_by_own_clock(const AssignedWork& assigned, Round roun
 Effort Miner::effort(const AssignedWork& assigned, Round round) const {
   const Population& population = parts_.population;
   Computing computing{.miner = index_, .round = round, .flops = assigned.flops, .shards = assigned.shards};
-  auto mean_shards = static_cast<double>(assigned.shards);  // the work, in multiples of the mean shard
+  auto work_in_shards = static_cast<double>(assigned.shards);  // the work, in multiples of the mean shard
+  // A single shard runs on one core, so describe work on one core as a single shard.
   if (assigned.is_on_one_core) computing.shards = 1;
+  // If the assignment names no ranges, its shards count as equal.
   const bool has_unequal_shards = parts_.unequal_work != nullptr && !assigned.ranges.empty();
   if (has_unequal_shards) {
     // The miner takes as long as one core would for a single shard with the work of its busiest core.
     const double cores = assigned.is_on_one_core ? 1 : population.groups[population.group[index_]].host.cores;
     computing.flops = work_of_busiest_core(*parts_.unequal_work, assigned.ranges, static_cast<std::uint64_t>(cores));
     computing.shards = 1;
-    mean_shards = assigned.flops / parts_.unequal_work->mean();
+    work_in_shards = assigned.flops / parts_.unequal_work->mean();
   }
   computing.flops *= assigned.share;
 
-  // Cores may be idle only if a miner can have several; a plain host has one. A chunk on one core counts as that core's
-  // share of the machine, so no other core is idle in it.
+  // Count no idle cores for a plain host, which has only one, or for work on one core, which stands for that core
+  // alone.
   const bool may_idle = !population.has_plain_hosts && !assigned.is_on_one_core;
   return {.compute_s = population.compute_s(computing),
-          .shards = assigned.share * mean_shards,
+          .shards = assigned.share * work_in_shards,
           .idle_cores = may_idle ? idle_share_of_cores(population, computing, assigned.share * assigned.flops) : 0};
 }
 
@@ -112,12 +114,13 @@ VirtualTime Miner::departure(const WorkRequest& request, VirtualTime done) const
   const bool uploads_early = earliest < done;
   if (!uploads_early) return earliest;
 
-  if (request.is_overdue(done)) return kNever;            // The work misses the deadline.
-  if (done >= parts_.faults.leader_fails()) return done;  // The leader does not get the end of this update.
+  if (request.is_overdue(done)) return kNever;  // The work misses the deadline.
+  // If the leader fails before the work is done, an early upload must not get the update to it.
+  if (done >= parts_.faults.leader_fails()) return done;
   if (!request.takes_first_updates()) return earliest;
 
-  // The request has a quorum. Delay the departure, so that the upload does not end before the work does.
-  if (!engine::responses_travel(request.travelling)) return done;
+  // The request takes the first updates, so delay the departure until the upload cannot end before the work.
+  if (!engine::responses_travel(request.travelling)) return done;  // There is no upload.
   const auto bytes = static_cast<double>(parts_.workload.update_message_bytes());
   const double upload_s = own_link_s(parts_.population, /*tcp=*/{}, index_, {.from_node = bytes});
   return std::max(earliest, done - duration_from_seconds(upload_s));
