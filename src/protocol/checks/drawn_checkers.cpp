@@ -60,8 +60,8 @@ std::optional<std::uint32_t> DrawnCheckers::draw(const Pool& pool, const ShardHo
 // With equal weights, the available checkers take turns, so that each gets about the same number of copies. Listing
 // them takes a pass over all miners, so it is done only if there are many copies.
 std::vector<std::uint32_t> DrawnCheckers::checkers_in_turn(std::size_t copies) const {
-  constexpr std::size_t kMinersForEachCopy = 64;
-  const bool has_many_copies = copies * kMinersForEachCopy >= states_.size();
+  constexpr std::size_t kMaxMinersPerCopy = 64;
+  const bool has_many_copies = copies * kMaxMinersPerCopy >= states_.size();
   if (how_ != CheckerDraw::identity || !has_many_copies) return {};
 
   std::vector<std::uint32_t> checkers;

@@ -29,9 +29,9 @@ std::vector<VoteTally::Votes> VoteTally::count(const WorkPlan& plan, const Updat
       return votes_[plan.miner[update]].is_suspect() && has_won(update);
     };
 
-    // The losers are proven wrong if an audit has decided the range, or if no update was accepted.
+    // An audit proves the losers wrong. So does a check that has rejected all updates.
     const bool is_proof = range.is_audited || !range.accepted;
-    // Any other range counts only if no suspect is among its winners.
+    // Without a proof, the range counts only if no suspect is among its winners.
     const bool counts = is_proof || std::ranges::none_of(range.updates, is_suspect_winner);
     const std::uint64_t counted_shards = counts ? plan.shards[range.updates.front()].count : 0;
 
@@ -56,7 +56,8 @@ double VoteTally::share_of(MinerIndex miner) const {
 bool VoteTally::fails(MinerIndex miner) const {
   const double outvoted_share = share_of(miner);
   if (outvoted_share == 0) return false;
-  constexpr std::uint64_t kKeyOffset = std::uint64_t{1} << 36U;  // No miner's own draws use these keys.
+  // This draw shares its Purpose with others. The offset keeps its key apart from the keys that are miners' indices.
+  constexpr std::uint64_t kKeyOffset = std::uint64_t{1} << 36U;
   KeyedRandom random{seed_, Purpose::allocation_order, kKeyOffset + miner, round_};
   return random.uniform() < outvoted_share;
 }
