@@ -26,7 +26,7 @@ class Blame {
   /// Adds one of the miner's workers to the candidates (+1), or removes it (−1).
   void count_candidate(std::uint32_t place, int change);
 
-  /// Counts the failure of a chunk, unless the miner's last failure has hit that chunk too.
+  /// Counts the failure of a chunk. If it was sent before the miner's last failure, both count as one.
   void count_failure(std::uint32_t place, VirtualTime sent, VirtualTime now);
   /// The miner's last failure was pardoned.
   void count_pardon(std::uint32_t place);

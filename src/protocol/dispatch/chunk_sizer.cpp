@@ -30,9 +30,9 @@ std::uint64_t ChunkSizer::cores_of(WorkerIndex index) const {
 std::uint64_t ChunkSizer::largest_chunk() const {
   std::uint64_t min_cores = UINT32_MAX;
   for (WorkerIndex index = 0; index < workers_.size(); ++index) min_cores = std::min(min_cores, cores_of(index));
-  const std::uint64_t piece = largest_dispatched_piece(parts_, workers_);
-  // Round the piece up to a multiple of the smallest number of cores. That only fills cores that would be idle.
-  const std::uint64_t shards_of_core = (piece + min_cores - 1) / min_cores;
+  const std::uint64_t checkable_shards = largest_dispatched_piece(parts_, workers_);
+  // Round up to a multiple of the smallest number of cores. That only fills cores that would be idle.
+  const std::uint64_t shards_of_core = (checkable_shards + min_cores - 1) / min_cores;
   return shards_of_core * min_cores;
 }
 
@@ -42,7 +42,7 @@ std::uint64_t ChunkSizer::size_for(WorkerIndex index, WorkQueue& queue, std::uin
   const std::uint64_t fixed_size = rules_.chunk * cores;
   if (scheduler_ == nullptr) return fixed_size;
   const std::uint64_t waiting = queue.shards_to_cut(worker.place);
-  // With nothing to cut, the worker gets a whole copy of another chunk, and the queue ignores the size.
+  // If no shards wait to be cut, the worker gets a whole copy of another chunk. The queue then ignores the size.
   if (waiting == 0) return fixed_size;
 
   note_responsive(index, now);  // An idle worker may have left and returned unnoticed.

@@ -26,9 +26,9 @@ std::uint64_t largest_piece(const ProtocolConfig& protocol, const Verification* 
   double total_stake = 0;
   for (const std::uint64_t stake : stakes) total_stake += static_cast<double>(stake);
 
-  // A piece is the smallest checker's share of the shards. With chunks, divide it by `factor`, as the queue
-  // "guided" divides each miner's share.
+  // A piece is the smallest checker's share of the shards.
   double piece = kRounding * static_cast<double>(shards) * checker_stake / total_stake;
+  // With chunks, a miner gets only 1 / factor of its share at a time, as under the queue "guided".
   if (protocol.dispatch) piece /= protocol.dispatch->factor.value_or(GuidedChunks::kDefaultFactor);
   return static_cast<std::uint64_t>(std::ceil(piece));
 }
@@ -66,15 +66,14 @@ void ExtraWork::cut_into_pieces(RoundState& round) const {
 void ExtraWork::add_update(RoundState& round, MinerIndex miner, ShardRange shards) const {
   Assignments& assignments = round.assignments;
   if (assignments.size() == 0) {
-    // Prepare the empty list for assignments that may have several updates.
+    // This is the first assignment. `first_updates` lists where each one begins in the plan, and where the last ends.
     assignments.first_updates = {round.plan.size()};
     assignments.shares_model = parts_.setup.protocol.pieces;
   }
   const std::uint64_t bytes = parts_.workload.assignment_bytes(shards);
   const bool joins_last_assignment = assignments.size() > 0 && assignments.actor.back() == actor_of(miner);
   if (joins_last_assignment) {
-    // Add the bytes, but without those of the model if the updates share it. An assignment without shards has only the
-    // model.
+    // If the updates share the model, count its bytes only once. They are those of an assignment without shards.
     const std::uint64_t shared_bytes = assignments.shares_model ? parts_.workload.assignment_bytes({}) : 0;
     assignments.bytes.back() += bytes - shared_bytes;
   } else {
@@ -82,7 +81,7 @@ void ExtraWork::add_update(RoundState& round, MinerIndex miner, ShardRange shard
     assignments.first_updates.emplace_back();
   }
   round.plan.add(miner, shards, parts_.assigner.weight_of(miner, shards));
-  assignments.first_updates.back() = round.plan.size();  // The last entry is the end of the last assignment.
+  assignments.first_updates.back() = round.plan.size();  // The last assignment ends after this update.
 }
 
 void ExtraWork::note_first_responses(std::span<const VirtualTime> arrivals, VirtualTime sent) {

@@ -88,6 +88,7 @@ void MinerSpeeds::limit_doubted(std::span<double> speeds) const {
     speeds[miner] = std::min(speeds[miner], doubts_[miner].most_speed);
     if (!doubts_[miner].is_caught) trusted.push_back(speeds[miner]);
   }
+  // If all miners are caught, the slowest one sets the limit.
   const double limit = trusted.empty() ? std::ranges::min(speeds) : median_of_measured(std::move(trusted));
   for (std::size_t miner = 0; miner < doubts_.size(); ++miner)
     if (doubts_[miner].is_caught) speeds[miner] = std::min(speeds[miner], limit);
@@ -174,15 +175,21 @@ MinerSpeeds::Sample MinerSpeeds::sample_of(const Assignment& assignment) const {
   if (holds_data) return {.shards = shards, .time_s = since_sent_s(work.arrived)};
 
   double compute_s = seconds(work.done - work.began);
-  const bool trains_on_equal_shards = !workload_.parameters().empty() && unequal_work(workload_) == nullptr;
+  // A training with a fixed number of steps takes the same time for any number of shards, and would look faster on more
+  // of them. Unequal shards need no correction, because their costs always add up.
+  const bool trains_model = !workload_.parameters().empty();
+  const bool trains_on_equal_shards = trains_model && unequal_work(workload_) == nullptr;
   if (trains_on_equal_shards) {
-    // Scale the time to the cost of computing the shards one by one. Otherwise, a training with a fixed number of steps
-    // would look faster on more shards, because it takes the same time for any number of them.
-    const ShardRange all_shards{0, std::min(work.shards, workload_.shards())};
-    const ShardRange single_shard{0, 1};
-    const double flops = workload_.flops(work.miner, all_shards);
-    if (flops > 0) compute_s *= shards * workload_.flops(work.miner, single_shard) / flops;
+    // Any valid range of the assignment's size has the same cost.
+    const ShardRange equally_many{0, std::min(work.shards, workload_.shards())};
+    const double flops_together = workload_.flops(work.miner, equally_many);
+    if (flops_together > 0) {
+      // Use the time that computing the shards one by one would have taken.
+      const double flops_one_by_one = shards * workload_.flops(work.miner, ShardRange{0, 1});
+      compute_s *= flops_one_by_one / flops_together;
+    }
   }
+  // The load also counts the shards that idle cores could have computed in that time.
   return {.shards = load_of(assignment), .time_s = compute_s};
 }
 
@@ -216,8 +223,8 @@ double MinerSpeeds::speed_of(MinerIndex miner, double cap_if_new) const {
   if (arrived.shards > 0) {
     const double speed = speed_of_arrived(miner);
     if (missing.shards == 0) return speed;
-    // Average over the missing updates too, but only if that lowers the speed. They give just an upper bound, which is
-    // far too high after a long shard or a short wait.
+    // Average over the missing updates too, but only if that lowers the speed. Their true time is unknown, and may be
+    // far longer than the wait.
     const double all_shards = arrived.shards + missing.shards;
     const double all_time_s = arrived.shards / speed + missing.time_s;
     return std::min(speed, all_shards / all_time_s);
@@ -246,8 +253,8 @@ void MinerSpeeds::measure(const Assignment& assignment) {
   const MinerIndex miner = assignment.work.miner;
   tallies_[miner] = {.earlier_speed = measured_[miner]};
   add(assignment);
-  // If a new miner's update is missing, cap its speed at the plain number of shards per time waited. update_speeds()
-  // uses the median speed instead, but computing that for each assignment would be too slow.
+  // A new miner whose update is missing needs a cap. The median, which update_speeds() uses, would be too slow to
+  // compute for each assignment. So the cap is the number of shards, without idle cores, per time waited.
   const double waited_s = tallies_[miner].missing.time_s;
   const double cap = waited_s > 0 ? static_cast<double>(assignment.work.shards) / waited_s : 0;
   measured_[miner] = speed_of(miner, cap);

@@ -82,20 +82,21 @@ std::uint64_t PieceSizer::fit_to_checkers(std::uint64_t piece) const {
   if (rules_.heartbeat) size = with_fewer_results(by_stakes, ideal_s);
   if (std::isinf(allowed_s)) return static_cast<std::uint64_t>(size);
 
-  // Shrink it until the smallest checker can repeat it in the allowed time. For `by_stakes` shards, that checker needs
-  // `piece_s` if it has the mean speed per stake, because they are its share of the round divided by `factor`.
-  const double piece_s = ideal_s / rules_.factor.value_or(GuidedChunks::kDefaultFactor);
-  const double by_time = by_stakes * allowed_s / piece_s;
+  // Assume that speeds are proportional to stakes. The smallest checker then needs `ideal_s` for its share of the
+  // round, and `by_stakes` is that share divided by `factor`.
+  const double by_stakes_s = ideal_s / rules_.factor.value_or(GuidedChunks::kDefaultFactor);
+  // Shrink the piece to what that checker can repeat in the allowed time.
+  const double by_time = by_stakes * allowed_s / by_stakes_s;
   const double max_size = std::max({1.0, by_time, min_piece(allowed_s)});
   size = std::floor(std::min(size, max_size));
 
-  // Shrink it further if the checkers' own speeds show that they would miss the limit. A few fast miners can raise the
-  // mean speed far above that of the checkers.
-  const std::optional<double> limit_s = rules_.heartbeat ? allowed_s : parts_.setup.protocol.deadline_s;
-  if (limit_s) {
-    // `limit_s` is the hard limit, and decides whether to shrink. The new size fits `allowed_s`, which may be shorter.
-    const double checkable = checkable_within(*limit_s);
-    if (checkable >= 1 && size > checkable) size = std::max(1.0, checkable_within(allowed_s));
+  // That assumption fails if a few miners are much faster than the others. So also try the median checker's real speed.
+  const std::optional<double> hard_limit_s = rules_.heartbeat ? allowed_s : parts_.setup.protocol.deadline_s;
+  if (hard_limit_s) {
+    const double checkable = checkable_within(*hard_limit_s);
+    const bool can_shrinking_help = checkable >= 1;
+    // Shrink to `allowed_s`, which keeps a margin to the deadline.
+    if (can_shrinking_help && size > checkable) size = std::max(1.0, checkable_within(allowed_s));
   }
   return static_cast<std::uint64_t>(size);
 }
@@ -107,10 +108,10 @@ double PieceSizer::with_fewer_results(double piece, double ideal_s) const {
   const WorkerIndex largest = largest_miner();
   const auto shards = static_cast<double>(parts_.workload.shards());
   const double results = shards * stake_of(largest) / all_stake / piece;
-  const double rounds_of_messages = results * messages_s(largest) / ideal_s;
-  // Larger pieces divide that time by their factor, but multiply the time of the smallest checker's copy by it. The
+  const double message_time_in_rounds = results * messages_s(largest) / ideal_s;
+  // With pieces that are k times as large, the messages take 1 / k of that time, but a copy takes k times as long. The
   // square root balances the two.
-  return std::clamp(piece * std::sqrt(rounds_of_messages), piece, shards);
+  return std::clamp(piece * std::sqrt(message_time_in_rounds), piece, shards);
 }
 
 // Returns a lower limit for the size of a piece: what the fastest miner computes during the messages of one chunk. With

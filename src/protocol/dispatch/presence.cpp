@@ -22,6 +22,7 @@ void Presence::keep_working(std::vector<MinerIndex>& miners, VirtualTime now) co
 
 std::vector<MinerIndex> Presence::idle_miners(std::span<const MinerIndex> busy, VirtualTime now,
                                               std::uint64_t tie_seed) const {
+  // If the round has drawn clients, only they have a weight.
   const std::span<const std::uint64_t> of_clients = setup_.assigner->weights_of_clients();
   const std::span<const std::uint64_t> usual_weights = of_clients.empty() ? setup_.assigner->weights() : of_clients;
   std::vector<MinerIndex> idle;
@@ -118,7 +119,7 @@ void Presence::take_attendance(VirtualTime now) {
 
 void Presence::assign(const Occasion& occasion, WorkPlan& plan, Assignments& assignments) {
   Assigner& assigner = *setup_.assigner;
-  count_quotas();
+  count_quotas();  // The earlier rounds must be counted before the weights change.
   take_attendance(occasion.now);
   assigner.leave_out(absent_);
   weights_.clear();
@@ -160,7 +161,7 @@ void Presence::change_weights(const Occasion& occasion) {
                                             .weighed_by = occasion.reputations};
     setup_.scheduler->weigh(for_scheduler, weights_);
   }
-  leave_out_absent();
+  leave_out_absent();  // This comes last, so that no step above can give an absent miner a weight.
 }
 
 void Presence::end_round(Round round) {
