@@ -83,11 +83,14 @@ void Scheduler::weigh(const Occasion& occasion, std::span<std::uint64_t> weights
   }
   if (policy_ != nullptr && std::ranges::count(present_, 1) > 0) ask_for_weights(occasion.now);
 
-  // For sized chunks, also find the weights without reputation. That is possible only if no policy has changed them,
-  // so that `weights_` still equals `weights`.
+  // Find the weights without reputation, which chunk() needs for miners that would otherwise be idle.
   plain_weights_.clear();
   const bool needs_plain_weights = sizes_chunks() && occasion.weighed_by != nullptr;
-  if (needs_plain_weights && std::ranges::equal(weights, weights_)) remove_reputation(*occasion.weighed_by);
+  if (needs_plain_weights) {
+    // Reputation cannot be divided out of weights that the user's policy has changed.
+    const bool policy_has_kept_weights = std::ranges::equal(weights, weights_);
+    if (policy_has_kept_weights) remove_reputation(*occasion.weighed_by);
+  }
   std::ranges::copy(weights_, weights.begin());
 }
 
@@ -123,7 +126,7 @@ void Scheduler::ask_for_weights(VirtualTime now) {
 }
 
 void Scheduler::begin_chunks(std::span<const MinerIndex> miners) {
-  plain_guided_ = plain_weights_.empty() ? std::nullopt : guided_;
+  plain_guided_ = plain_weights_.empty() ? std::nullopt : guided_;  // a copy, which gets the other weights below
   if (guided_) guided_->begin_round(weights_, miners);
   if (plain_guided_) plain_guided_->begin_round(plain_weights_, miners);
   median_speed_.reset();
@@ -173,8 +176,8 @@ std::uint64_t Scheduler::chunk(stake::FreeMiner free, std::uint64_t least_usual,
   free.share = static_cast<double>(weights_[free.miner]) / static_cast<double>(present_weight_);
   if (guided_) free.usual = guided_->chunk(known({}, now), free);
   if (plain_guided_ && free.usual == 0) {
-    // The miner would be idle. Give it the chunk that it would get without reputation, but at most a shard for each
-    // core. An idle miner is never checked, so its reputation could not recover.
+    // A miner without a chunk is never checked, so its reputation could not recover. Give it the chunk that it would
+    // get without reputation, but at most one shard for each core.
     const std::uint64_t without_reputation = plain_guided_->chunk(known({}, now), free);
     free.usual = std::min(free.cores, without_reputation);
   }

@@ -40,19 +40,19 @@ VirtualTime Silences::begin_around(MinerIndex miner, VirtualTime time, VirtualTi
   const VirtualTime earliest = look_back(miner, now);
   const auto is_silent_at = [&](VirtualTime moment) { return end_of_outages(miner, moment) > moment; };
 
-  // Go back in doubling steps to a recent time at which the miner was heard. A deadline may contain many outages, and
-  // the search can skip those before that time.
+  // Find a recent time at which the miner was heard, so that the search below can skip all earlier outages. Each step
+  // back at least doubles the distance from `time`.
   VirtualTime heard = std::max(earliest, time - Duration{1});
   while (heard > earliest && is_silent_at(heard)) {
     const Duration step = std::max(time - heard, deadline_ / kMaxStepsPerDeadline);
     heard = std::max(earliest, heard - step);
   }
 
-  // Go forward from silence to silence, until one lasts until `time`.
+  // Go forward through the silences, and return the beginning of the first one that ends at or after `time`.
   for (;;) {
     const VirtualTime begins = next_outage(miner, earliest, heard);
     VirtualTime ends = begins;
-    while (ends < time && is_silent_at(ends)) ends = end_of_outages(miner, ends);
+    while (ends < time && is_silent_at(ends)) ends = end_of_outages(miner, ends);  // Join outages that touch.
     if (ends >= time) return begins;
     heard = ends;
   }
@@ -95,7 +95,8 @@ VirtualTime Silences::reconnects_at(MinerIndex miner, std::uint64_t tag, Virtual
       time = cut_until;
       continue;
     }
-    // The miner is up and not cut off, so try a round trip. Mix the tag and the attempt into a key for its faults.
+    // The miner is up and not cut off, so try a round trip. Its faults are drawn by the number `message`, which is a
+    // hash of the tag and the attempt. tie_rank() hashes only if its first argument is not 0.
     const std::uint64_t message = tie_rank(tag + 1, attempt);
     const Duration delay = delay_of_round_trip(miner, message, time);
     if (delay < deadline_) return later(time, delay);

@@ -22,15 +22,15 @@ class WorkerTimeline {
 
   /// Adds the interval of a chunk, and returns it, shortened so that it overlaps no other.
   /// \param done is kNever if the chunk is unfinished. Such an interval is returned, but not stored.
-  /// \param latest_end is a further limit for the end of the interval.
+  /// \param latest_end cuts off the interval's end, but not before its beginning.
   Interval add(VirtualTime began, VirtualTime done, std::optional<VirtualTime> latest_end = std::nullopt) {
     // End before the next interval begins, and begin after the previous one has ended.
     const auto next = std::ranges::upper_bound(intervals_, done, {}, &Interval::done);
     if (next != intervals_.end()) done = std::min(done, next->began);
-    const VirtualTime ready = next == intervals_.begin() ? VirtualTime{} : std::prev(next)->done;
-    began = std::max(began, ready);
+    const VirtualTime previous_done = next == intervals_.begin() ? VirtualTime{} : std::prev(next)->done;
+    began = std::max(began, previous_done);
     began = std::min(began, done);
-    Interval added{.began = began, .done = done, .ready = ready};
+    Interval added{.began = began, .done = done, .ready = previous_done};
     if (latest_end) added.done = std::clamp(*latest_end, added.began, added.done);
     if (done != kNever) intervals_.insert(next, added);
     return added;
