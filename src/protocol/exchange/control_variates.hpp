@@ -26,8 +26,8 @@ inline void settle_control_variates(const RunParts& parts, const RoundState& rou
     used.push_back(round.plan.miner[update]);
     used_weights.push_back(round.plan.weight[update]);
   }
-  // Let only these miners keep their new control variates. An asynchronous miner always keeps them, because it has
-  // begun its next update before it could know.
+  // Let only these miners keep their new control variates. An asynchronous miner always keeps them, because it begins
+  // its next update before it learns whether the last one was used.
   if (!parts.setup.protocol.is_asynchronous()) model.confirm_control_variates(used);
 
   // Tell the model which share of all miners' weight the aggregate contains.
@@ -36,7 +36,7 @@ inline void settle_control_variates(const RunParts& parts, const RoundState& rou
   for (MinerIndex miner = 0; miner < owned.size(); ++miner)
     if (owned[miner].count > 0) all_weights.push_back(parts.assigner.weight_of(miner, owned[miner]));
   double weight = tree_sum(used_weights);
-  // For a private sum, use the expected weight. The sum is divided by that, so that it does not tell who took part.
+  // If a private run draws its miners at random, use their expected weight. The real one would tell who took part.
   if (parts.differential_privacy) weight = parts.differential_privacy->expected_weight(round.number).value_or(weight);
   if (weight > 0) model.set_participation(weight / std::max(weight, tree_sum(all_weights)));  // at most 1
 }

@@ -43,10 +43,11 @@ aggregation::Memory LocalRules::pack() const {
 }
 
 aggregation::Aggregate LocalRules::apply(std::uint32_t node, aggregation::Updates part) {
-  // Give the part the settings of the whole round. Express the weight that is assumed to be hostile as a share alone,
-  // so that it scales with the part. That share must stay below 1.
+  // The round gives its hostile weight as a share plus a fixed amount. Turn both into one share, which also fits a part
+  // of the updates. A share must be below 1.
   const double hostile_share = all_.hostile.share + all_.hostile.amount / all_.total_weight;
   part.hostile.share = std::min(hostile_share, std::nextafter(1.0, 0.0));
+  // Copy the other settings of the round.
   part.round = all_.round;
   part.runner = all_.runner;
   part.diagnostics = all_.diagnostics;
@@ -60,7 +61,7 @@ aggregation::Aggregate LocalRules::apply(std::uint32_t node, aggregation::Update
     return result;
   }
 
-  // Replace the senders by the node's numbers for them, and index the ratings by these numbers too.
+  // The node numbers its senders from 0. Give the rule these numbers as the senders, and as the indices of the ratings.
   std::vector<MinerIndex> sender_numbers;
   std::vector<double> ratings(state.number_of_sender.size() + part.senders.size());  // All senders may be new.
   for (const MinerIndex sender : part.senders) {

@@ -12,8 +12,9 @@
 namespace stakemine::protocol {
 namespace {
 
-/// Converts between real numbers and the integers that a round adds up. These are either fixed-point numbers with the
-/// finest step that fits into 32 or 64 bits, or the levels of a coarse grid that all miners share.
+/// Converts between real numbers and the integers that a round adds up. If the config asks for a grid, an integer is
+/// a *level*: a number of steps on that grid, which all miners share. Otherwise it is a fixed-point number with the
+/// finest step that fits into 32 or 64 bits.
 class SumIntegers {
  public:
   /// \param noise the standard deviation of a miner's share of the noise.
@@ -38,8 +39,7 @@ class SumIntegers {
       return;
     }
 
-    // Otherwise use fixed-point numbers that cover the sum. They have 64 bits if the numbers of a message have that
-    // many.
+    // Otherwise use fixed-point numbers that cover the sum. They have 32 bits, or 64 if an update's numbers do.
     const std::uint64_t bytes_per_number = parts.workload.update_message_bytes() / parts.workload.update_size();
     const unsigned bits = bytes_per_number >= sizeof(std::uint64_t) ? 64U : 32U;
     fixed_point_.emplace(sum_bound, round.plan.size(), bits);
@@ -53,12 +53,10 @@ class SumIntegers {
     const double within_grid = std::isnan(level) ? max_level_ : std::clamp(level, -max_level_, max_level_);
     return static_cast<std::uint64_t>(std::llround(within_grid));
   }
-  /// Returns a dishonest miner's integer for the number. It may be outside the range, because the masks hide that.
+  /// Returns a dishonest miner's integer for the number. It may lie beyond the grid, because the masks hide that.
   [[nodiscard]] std::uint64_t encode_without_limit(double number) const {
-    if (fixed_point_) return fixed_point_->encode(number);
-    // Round to the nearest level, modulo 2^64. Fixed-point numbers without a bound have the step 1.
-    const privacy::FixedPoint whole_numbers{/*largest=*/0, /*terms=*/0, /*bits=*/64};
-    return whole_numbers.encode(number / grid_step_);
+    if (fixed_point_) return fixed_point_->encode(number);  // There is no grid. Fixed point never clamps a number.
+    return round_modulo_2_to_64(number / grid_step_);
   }
   [[nodiscard]] double decode(std::uint64_t sum) const {
     if (fixed_point_) return fixed_point_->decode(sum);
@@ -67,6 +65,12 @@ class SumIntegers {
   [[nodiscard]] double grid_step() const { return grid_step_; }
 
  private:
+  static std::uint64_t round_modulo_2_to_64(double number) {
+    // If `largest` is 0, FixedPoint has the step 1 and ignores `terms`.
+    const privacy::FixedPoint whole_numbers{/*largest=*/0, /*terms=*/0, /*bits=*/64};
+    return whole_numbers.encode(number);
+  }
+
   // Returns a bound on the absolute numbers of the weighted update. It follows from the key `clip`, unless the miners
   // add noise in each local step (`has_private_steps`).
   static double largest_term(const RunParts& parts, const RoundState& round, std::size_t update) {
@@ -94,12 +98,13 @@ MaskedSum add_masked_updates(RunParts& parts, RoundState& round, std::uint64_t n
   DifferentialPrivacy& protection = parts.differential_privacy.value();
   protection.read_weights();  // The noise depends on the current aggregation weights.
 
-  // Charge the privacy accounts: for each update if it has its own noise from private local steps, or for the sum if
-  // the miners add its noise together. Only the second case gives `shared_noise`.
+  // Charge the privacy accounts.
   std::optional<Releases::SumNoise> shared_noise;
   if (parts.setup.privacy->has_private_steps) {
+    // Each update has its own noise from local training, so charge each.
     for (const MinerIndex miner : round.plan.miner) protection.releases().reveal_update(miner);
   } else if (protection.config().noise_by == privacy::NoiseBy::miners) {
+    // The miners add the noise of the sum together, so charge the sum.
     shared_noise = protection.releases().make_sum(round.plan.miner);
   }
 

@@ -52,9 +52,8 @@ ReleaseDraws Releases::draws_of(MinerIndex miner) const {
   }
   STAKEMINE_ASSERT(made_in_[miner] == round_, "there is no noise without a release");
 
-  // Key the noise by the round, and the draw of records by the number of the next publication. The accounting assumes
-  // that the records of each release are drawn independently. Nobody has seen a round that was given up, so its draw of
-  // records serves for the next round.
+  // Each round gets new noise. Each publication gets new batches of records, as the accounting assumes. A round that
+  // was given up has published nothing, so the next round uses the same batches.
   const Round next_publication = Round{publications_} + 1;
   return ReleaseDraws::of(setup_.seed, miner, round_, next_publication);
 }

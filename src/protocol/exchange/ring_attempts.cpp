@@ -168,8 +168,8 @@ class RingWalk {
       const bool is_first_phase = step < streams();
       for (std::size_t to = 0; to < count_; ++to) {
         const std::size_t from = (to + count_ - distance) % count_;
-        // Add TCP's slow start to the first piece of each stream. It is the time from when the sender is ready until
-        // the hop's first piece departs.
+        // Delay the first piece of each stream by TCP's slow start. `departs_s` is the sender's `ready_s` plus that
+        // delay.
         const double slow_start_s = is_first_phase ? hops[to].departs_s - start_.ready_s[from] : 0;
         const double arrives_s = arrival_s(from, to, step, phase_begin_s + slow_start_s, hops[to]);
         end_s = std::max(end_s, arrives_s);
@@ -191,14 +191,14 @@ class RingWalk {
       // With slices, the first n − 1 steps send over growing distances. All other steps send to the next member.
       const bool is_slice_step = pattern_.sends_slices && step + 1 < count_;
       const std::size_t distance = is_slice_step ? step + 1 : 1;
-      // Compute the hops in the first step. With slices, do so again in each slice step, and in the step after them.
-      const bool has_new_distance = step == 0 || (pattern_.sends_slices && step < count_);
+      const bool follows_last_slice_step = pattern_.sends_slices && step + 1 == count_;
+      const bool has_new_distance = step == 0 || is_slice_step || follows_last_slice_step;
       if (has_new_distance) hops = hops_at(distance, start_.other_crossings);
 
       for (std::size_t to = 0; to < count_; ++to) {
         const std::size_t from = to >= distance ? to - distance : to + count_ - distance;
-        // After the first step, a piece departs when the sender's previous piece has arrived, and both members have
-        // received theirs.
+        // After the first step, a piece waits until both members have received their pieces of the previous step, and
+        // the sender has finished sending its own.
         const double departs_s =
             step == 0 ? hops[to].departs_s : std::max({received_s[from], sent_s[from], received_s[to]});
         const double arrives_s = arrival_s(from, to, step, departs_s, hops[to]);
@@ -233,7 +233,7 @@ class RingWalk {
     const double bytes = static_cast<double>(fate.copies()) * piece.piece_bytes;
     const Duration takes = duration_from_seconds(piece.step_s(bytes));
 
-    // A piece that is not lost at once can still be broken by a cut during its transfer. arrival_on() updates its fate.
+    // A piece is *broken* if a cut during its transfer loses it. arrival_on() then sets `fate.lost`.
     bool is_broken = false;
     if (!fate.lost) {
       const VirtualTime arrival = faults.arrival_on(hop, fate, departure, takes);
@@ -243,19 +243,21 @@ class RingWalk {
     if (has_fault) attempt_.faults.emplace_back(departure, fate);
     if (!fate.lost) return fate;
 
-    // Find the piece's last retransmission, and the first cut from then on.
+    // The piece is lost. Find when it was last sent, and the first cut from then on.
     const VirtualTime last_sent = later(departure, fate.retransmission_delay);
     const network::FirstCut next_cut = faults.first_cut(hop, last_sent);
     // A broken piece stops at the first cut after its departure. Any other lost piece stops at its departure.
     const VirtualTime stops = is_broken ? faults.first_cut(hop, departure).time : departure;
     if (stops >= attempt_.loss.stops) return fate;  // Another piece was lost no later.
 
-    // Record the loss, with the steps done until then. Those of earlier phases count in full, and those of this phase
-    // by the share of the piece that was carried. In a plain ring, streams() is 1, so each step is a phase.
+    // Count the steps that were done before the loss. A phase has streams() steps, which is 1 in a plain ring. Earlier
+    // phases count in full. This phase counts by the share of the piece that has been sent.
     const double carried = is_broken ? network::carried_share(departure, later(departure, takes), stops) : 1;
     const std::uint64_t steps_of_earlier_phases = step - step % streams();
     const double steps_done = static_cast<double>(steps_of_earlier_phases) + carried * static_cast<double>(streams());
-    const bool is_due_to_cut = is_broken || next_cut.time == last_sent;
+
+    const bool was_sent_during_cut = next_cut.time == last_sent;
+    const bool is_due_to_cut = is_broken || was_sent_during_cut;
     attempt_.loss = {.stops = stops,
                      .last_try = is_broken ? next_cut.time : last_sent,
                      .from = from,

@@ -24,7 +24,7 @@ struct RingPattern {
                                   dynamic_cast<const aggregation::TrimmedMean*>(&rule) != nullptr ||
                                   dynamic_cast<const aggregation::ClosestToMedian*>(&rule) != nullptr;
   pattern.sends_slices = is_coordinate_wise && exchange.is_all_reduce();
-  // With slices, the pieces have the sizes of partial sums (`adds_up`). Otherwise each piece is a whole update.
+  // `adds_up` sets the size of a piece: 1 / n of an update if it is true, as a slice has, and else a whole update.
   pattern.rules.adds_up = pattern.sends_slices;
   return pattern;
 }

@@ -80,7 +80,7 @@ aggregation::Aggregate TreeRule::combine(LocalRules& parents, const Checked& upd
 TreeRule::CombinedLevel TreeRule::combine_level(LocalRules& parents, const Checked& updates, const Level& level,
                                                 std::uint32_t height) const {
   const network::TreeNetwork& tree = *setup_.tree;
-  const bool is_coordinator = height > tree.shape().levels();
+  const bool is_top_level = height > tree.shape().levels();  // Its only parent is the coordinator.
   const std::size_t count = level.row.size();
   CombinedLevel outcome;
   outcome.result_of.resize(count);
@@ -112,7 +112,7 @@ TreeRule::CombinedLevel TreeRule::combine_level(LocalRules& parents, const Check
     results.data.insert(results.data.end(), combined.result.begin(), combined.result.end());
     ++results.rows;
     const std::uint32_t sender = level.parent[inputs.front()];
-    const std::uint32_t receiver = is_coordinator ? 0 : tree.parent_of(sender);  // Nobody reads the coordinator's 0.
+    const std::uint32_t receiver = is_top_level ? 0 : tree.parent_of(sender);  // unused at the top
     outcome.next.add(result_row, tree_sum(weights), sender, receiver);
   });
   return outcome;
@@ -130,9 +130,10 @@ void TreeRule::do_aggregate(const Checked& updates, aggregation::Memory& memory,
     level.add(row, updates.weights[row], miner, tree.parent_of_miner(miner));
   }
 
-  // Follow each of these updates up the tree.
-  std::vector<std::size_t> part_of(updates.live.size());  // [valid updates] the update of `level` that contains it
-  std::iota(part_of.begin(), part_of.end(), std::size_t{0});
+  // Follow each valid update up the tree. At each level, `contained_in[i]` is the index of the level's update that
+  // contains valid update i.
+  std::vector<std::size_t> contained_in(updates.live.size());
+  std::iota(contained_in.begin(), contained_in.end(), std::size_t{0});
   std::vector<double> used(updates.weights.size());  // [all updates] the share that the parents so far have used
   for (const std::size_t row : updates.live) used[row] = 1;
   bool knows_shares = true;
@@ -145,9 +146,10 @@ void TreeRule::do_aggregate(const Checked& updates, aggregation::Memory& memory,
       return;
     }
     if (!combined.knows_shares) knows_shares = false;
-    for (std::size_t i = 0; i < part_of.size(); ++i) {
-      used[updates.live[i]] *= combined.share_of[part_of[i]];
-      part_of[i] = combined.result_of[part_of[i]];
+    for (std::size_t i = 0; i < contained_in.size(); ++i) {
+      const std::size_t input = contained_in[i];
+      used[updates.live[i]] *= combined.share_of[input];
+      contained_in[i] = combined.result_of[input];
     }
     level = std::move(combined.next);
   }
