@@ -38,7 +38,7 @@ std::optional<Request> LedStage::on_responses(RoundState& round, const engine::R
 std::optional<Request> LedStage::pass_on(std::optional<Request> request, RoundState& round, engine::Context& context) {
   const VirtualTime now = context.now();
   if (!leadership_.round.has_leader_at(now)) return end_without_leader(request, round, context);
-  // If the leader is going to fail, let a request that waits for a timer or for responses end when it is given up.
+  // If the leader is going to fail, end any wait at the latest when the nodes give the leader up.
   const bool waits = request && (request->timeout || !request->targets.empty());
   if (waits && leadership_.given_up_at() != kNever) {
     const Duration until_given_up = leadership_.given_up_at() - now;
@@ -51,8 +51,8 @@ std::optional<Request> LedStage::end_without_leader(std::optional<Request> reque
                                                     engine::Context& context) {
   bool has_skipped_timer = false;
   while (request) {
-    // End the stage's first timer like any request, but return a second one, which must really be waited for. A stage
-    // that sets its timer again waits for something else, such as the return of a miner.
+    // Skip only the stage's first timer. A stage that sets a second one needs time to pass, for example until a miner
+    // returns. Return that timer, so that the caller waits for it.
     const bool is_timer = request->targets.empty() && request->conversation == nullptr;
     if (is_timer && has_skipped_timer) break;
     if (is_timer) has_skipped_timer = true;

@@ -27,12 +27,12 @@ Request ValidatorTransfer::begin(std::vector<Delivery> deliveries, VirtualTime n
   first_break_ = kNever;
   leader_is_cut_ = kNever;
 
-  // Find the next time at which the leader is cut off from the hub's side (the empty end). Ignore a cut that is already
-  // under way.
+  // Find the next time at which the leader is cut off from the hub's side. Ignore a cut that is already under way.
   network::MessageFaults* const messages = parts_.setup.messages;
   if (messages != nullptr && leadership_.round.leader) {
     const network::MessageEnd leader = messages->end_of(parts_.population.size() + *leadership_.round.leader);
-    const VirtualTime cut = messages->first_cut({.one = leader, .other = {}}, now).time;
+    const network::MessageEnd hubs_side{};  // An end in no group is on the hub's side of every partition.
+    const VirtualTime cut = messages->first_cut({.one = leader, .other = hubs_side}, now).time;
     if (cut > now) leader_is_cut_ = cut;
   }
 
@@ -59,19 +59,19 @@ void ValidatorTransfer::look_up_faults(Delivery& delivery, std::uint64_t tag, Vi
   delivery.responds = kNever;
   delivery.carried_bytes = 0;
 
-  // Find when the last attempt to send the message leaves. That is when it would arrive if its transfer took no time.
   const std::uint32_t node = parts_.population.size() + delivery.validator;
-  const auto last_attempt = [&] {
+  // Returns `now` plus the delays by faults, such as retransmissions. It leaves out the time of the transfer itself.
+  const auto departure_after_faults = [&] {
     return parts_.faults.carry(node, network::Direction::to_node, tag, now, Duration{0});
   };
   // The message counts as lost if the faults alone delay it by more than the timeout.
-  delivery.is_lost = last_attempt() > later(now, leadership_.timeout);
+  delivery.is_lost = departure_after_faults() > later(now, leadership_.timeout);
   delivery.is_down = parts_.faults.fails_at(node, now) <= now;
 
-  // Find the first cut after the last attempt to send the message. A cut that earlier attempts meet has ended by then.
+  // Find the first cut after that departure. Earlier cuts have only delayed the message.
   network::MessageFaults* const messages = parts_.setup.messages;
   if (!delivery.is_awaited() || messages == nullptr) return;
-  const VirtualTime leaves = last_attempt();
+  const VirtualTime leaves = departure_after_faults();
   delivery.breaks = messages->first_cut(messages->hop_of(node), leaves).time;
   first_break_ = std::min(first_break_, delivery.breaks);
 }
@@ -102,10 +102,10 @@ VirtualTime ValidatorTransfer::last_break() const {
   if (first_break_ == kNever) return kNever;
   const network::Network* const links = parts_.setup.links ? parts_.setup.links() : nullptr;
 
-  // Compute two upper bounds. The first is when all deliveries would be done or cut if they ran one after
-  // another. Transfers that share links end no later.
+  // Find two times by which each delivery is surely done or cut. `serial_end` assumes that the deliveries run one after
+  // another, which is no faster than sharing the links.
   VirtualTime serial_end = sent_;
-  // The second is the latest cut of an awaited delivery, plus the time for its work.
+  // `last_cut` is the latest cut of an awaited delivery, plus the time for its work.
   VirtualTime last_cut = sent_;
   for (const Delivery& delivery : deliveries_) {
     const Duration alone = time_alone(delivery, links);
@@ -114,7 +114,7 @@ VirtualTime ValidatorTransfer::last_break() const {
     if (delivery.is_awaited()) last_cut = std::max(last_cut, later(delivery.breaks, delivery.work));
   }
 
-  // Return the earlier bound, but no time before the first cut.
+  // Return the earlier of the two, but no time before the first cut.
   return std::min(last_cut, std::max(first_break_, serial_end));
 }
 
@@ -136,8 +136,8 @@ std::optional<Duration> ValidatorTransfer::time_limit() const {
   if (awaited_ == 0) return leadership_.timeout;              // Each validator is down, or its message is lost.
   if (parts_.setup.messages == nullptr) return std::nullopt;  // Messages have no faults.
 
-  // Find the time by which all deliveries would be done one after another, even on a link slower than any real one. A
-  // transfer that lasts longer counts as broken, so that no fault can block the run.
+  // Count all transfers as broken at `too_slow`, so that no fault can block the run. That time is generous: it allows
+  // for two timeouts, and for sending the messages one after another on a link slower than any real one.
   constexpr double kMinBytesPerSecond = 10;
   constexpr double kLongestS = 1e8;
   double longest_s = 2 * seconds(leadership_.timeout);
@@ -145,13 +145,13 @@ std::optional<Duration> ValidatorTransfer::time_limit() const {
     longest_s += static_cast<double>(delivery.bytes) / kMinBytesPerSecond + seconds(delivery.work);
   const VirtualTime too_slow = later(sent_, duration_from_seconds(std::min(longest_s, kLongestS)));
 
-  // Give up one timeout after the first event that breaks all transfers that are left.
+  // Each of these four events breaks all transfers that are left. Give up one timeout after the earliest.
   const VirtualTime hub_fails = parts_.setup.messages->hub_fails_at(sent_);
   const VirtualTime breaks = std::min({leadership_.round.fails, hub_fails, last_break(), too_slow});
   return later(breaks, leadership_.timeout) - sent_;
 }
 
-// Every delivery responds, even to a validator that is down: the response is no message, and only marks the end.
+// The response is no message, and only marks the end of the delivery. So it comes even if the validator is down.
 Duration ValidatorTransfer::respond(std::size_t target, VirtualTime now) {
   Delivery& delivery = deliveries_[target];
   const WorkTimes times = parts_.faults.work(miner_of(targets_[target]), sent_, now, delivery.work);
@@ -180,10 +180,11 @@ std::span<const ValidatorTransfer::Delivery> ValidatorTransfer::end(const engine
       delivery.carried_bytes = share * static_cast<double>(delivery.bytes);
     }
 
-    // Count the message as lost if it has not arrived, or has arrived after the leader was cut off. If the validator is
-    // down, that is the cause instead.
-    const bool was_cut = !delivery.is_done && delivery.responds > leader_is_cut_;
-    delivery.is_lost = (!has_arrived || was_cut) && !delivery.is_down;
+    // Count a missing message as lost, unless its validator was down. If a delivery is not done, `responds` is the time
+    // at which its message arrived.
+    const bool arrived_after_leader_was_cut = !delivery.is_done && delivery.responds > leader_is_cut_;
+    const bool is_missing = !has_arrived || arrived_after_leader_was_cut;
+    delivery.is_lost = is_missing && !delivery.is_down;
     if (!has_arrived) delivery.is_done = false;
     sent_bytes += static_cast<double>(delivery.bytes);
   }
@@ -197,8 +198,8 @@ bool ValidatorTransfer::is_up(std::uint32_t validator, VirtualTime now) const {
 
 std::uint64_t ValidatorTransfer::state_bytes() const {
   const Workload& workload = parts_.workload;
-  // A round exchanges one fragment of the model. Its size is that of an assignment without shards, or that of an
-  // uncompressed update if that is larger.
+  // The state is the whole model, which has one or more fragments. An assignment without shards and an uncompressed
+  // update each hold one fragment, so take the larger of their sizes.
   const std::uint64_t fragment_bytes = std::max(workload.assignment_bytes({}), workload.uncompressed_update_bytes());
   return fragment_bytes * parts_.setup.exchange.fragments;
 }
