@@ -36,7 +36,7 @@ void LiveErrand::run(Workload& workload, const std::function<void(Step)>& on_ste
 
 void LiveErrand::save_memory(Workload& workload) {
   auto* const model = as_model_workload(workload);
-  // Save nothing if computing leaves the miner unchanged, or if the workload is no model, which alone can save a miner.
+  // Only a model can save a miner's memory, and that is needed only if computing changes it.
   if (!workload.compute_has_effects() || model == nullptr) return;
   Archive saved;
   const bool is_saved = model->serialize_miner(node, saved);
@@ -56,8 +56,8 @@ void LiveErrand::compute_again(Workload& workload) {
 
 void LiveErrand::compute_unless_cancelled(Workload& workload) {
   save_memory(workload);
-  // Let `is_cancelled` interrupt the computation only if that can be undone, because it must leave no trace in its
-  // miner's memory. Otherwise keep the flag that already interrupts this thread.
+  // An interrupted computation must leave no trace in the miner's memory. So let `is_cancelled` interrupt it only if it
+  // can be undone. Otherwise leave the thread's flag for interruptions as it is.
   const bool can_be_undone = memory_before || !workload.compute_has_effects();
   const Interruptible scope{can_be_undone ? &is_cancelled : Interruptible::flag()};
   try {

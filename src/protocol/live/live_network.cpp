@@ -59,10 +59,11 @@ LiveNetwork::Passage LiveNetwork::carry(const LiveErrand& errand, network::Direc
   network::MessageFaults* const faults = parts_.setup.messages;
   if (faults == nullptr) return {.arrival = later(departure, takes)};
   network::MessageFate fate = faults->fate(errand.node, direction, errand.tag, departure);
+  // If the run does not simulate the times of links, it has no jitter either.
   if (!time.spends_time()) fate.jitter = {};
   const VirtualTime arrival = faults->arrival_on(faults->hop_of(errand.node), fate, departure, takes);
   const bool has_fault = !fate.plain();
-  if (has_fault) (*time.tallies)[errand.tag].count(fate);
+  if (has_fault) (*time.tallies)[errand.tag].count(fate);  // Faults are counted by request.
   return {.arrival = arrival, .copies = static_cast<std::uint8_t>(fate.duplicated ? 2 : 1)};
 }
 
@@ -71,8 +72,8 @@ void LiveNetwork::send_all(std::span<const Handle> errands, const network::Sendi
   std::vector<VirtualTime> departures(errands.size(), timers_.now());
   if (has_queue() && requests_travel(errands.front()->travelling)) queue_.send_all(timers_.now(), order, departures);
 
-  // Choose the first errand. Its position in the list, as a share, moves on by the golden ratio in each call. Threads
-  // serve the requests in the order in which they leave, so the same nodes would otherwise always wait.
+  // Begin with another errand in each call, so that it is not always the same nodes that wait longest for a thread.
+  // The start moves on by 0.618 of the list (the golden ratio), which spreads the starts evenly.
   constexpr int kShareBits = 32;  // A share is a fraction of 2^32.
   constexpr std::uint64_t kShareMask = 0xFFFFFFFF;
   constexpr std::uint64_t kGoldenStep = 0x9E3779B9;  // 0.618 of 2^32
@@ -177,10 +178,10 @@ void LiveNetwork::receive_copy(const Handle& errand, const Passage& passage, Vir
 }
 
 void LiveNetwork::queue_response(const Handle& errand, VirtualTime arrival) {
-  // Hand the response over at once if it costs the coordinator no time. A cancelled one costs none, except in an
-  // asynchronous run.
+  // Only an asynchronous coordinator spends time on the response to a cancelled errand.
   const bool is_ignored = errand->is_cancelled && !parts_.setup.protocol.is_asynchronous();
-  if (!has_queue() || is_ignored || !responses_travel(errand->travelling)) {
+  const bool costs_no_time = !has_queue() || is_ignored || !responses_travel(errand->travelling);
+  if (costs_no_time) {
     hand_over(*errand, arrival);
     return;
   }
@@ -281,7 +282,7 @@ void LiveNetwork::note_wait_for_thread(const LiveErrand& errand) const {
     const std::int64_t waited_until_ns = has_started ? errand.started_ns : now_ns();
     const Duration real_wait{waited_until_ns - errand.posted_ns};
     const Duration wait = duration_from_seconds(seconds(real_wait) / parts_.setup.real_time->factor());
-    // Count the wait only as far as the errand has outlasted its simulated work, which goes on during the wait.
+    // The simulated work goes on during the wait. So the wait has delayed the errand by no more than its overrun.
     const VirtualTime simulated_end = later(errand.began, errand.busy.value_or(Duration{0}));
     const Duration overrun = std::min(errand.done, timers_.now()) - simulated_end;
     delay = std::clamp(overrun, Duration{0}, wait);

@@ -65,7 +65,7 @@ Errand LivePost::close(Conversation& conversation, std::uint32_t slot) {
   Open ended = std::move(open_.extract({&conversation, slot}).mapped());
   LiveErrand& live = *ended.live;
   timers_.cancel(ended.deadline);
-  if (live.is_under_way) ++traffic_.late_messages;
+  if (live.is_under_way) ++traffic_.late_messages;  // A response that comes after this is late.
   network_.cancel(ended.live);
   network_.note_wait_for_thread(live);
   ended.errand.really_done = live.done;
@@ -76,7 +76,7 @@ Errand LivePost::close(Conversation& conversation, std::uint32_t slot) {
     std::vector<double> values = std::exchange(live.values, {});
     conversation.take_values(ended.errand, values);
   } else if (live.is_collected && conversation.undoes_unfinished_work()) {
-    // The real thread has finished, but the simulated miner has not. Undo what the thread did to the miner's memory.
+    // The real thread has finished (`is_collected`), but the simulated miner has not. Restore the miner's memory.
     live.undo(workload_);
   }
   return ended.errand;

@@ -81,11 +81,11 @@ void LiveRun::receive(const engine::Message& message, engine::Context& context) 
     const auto reply = message.body.as<LiveNodes::Reply>();
     event = {
         .kind = Recording::Kind::reply, .subject = reply.errand, .value = recorded_value(from_real(reply.finished))};
-    // Tell the critical path how many replies have waited in the mailbox at once. With a delay_scale, that says nothing
-    // about the responses, which have yet to cross their links.
+    // Tell the critical path how many replies have waited in the mailbox at once. Skip that if the config's
+    // `delay_scale` simulates the links, because a reply then comes earlier than the simulated response.
     const bool uses_delay_scale = parts_.setup.real_time->pace != 0 && !is_paced_by_test();
     if (!uses_delay_scale) {
-      mailbox_.add(reply.finished, context.now());
+      mailbox_.add(reply.finished, context.now());  // The reply has waited between these two times.
       parts_.path.note_depth(mailbox_.take(reply.finished));
     }
   }
@@ -107,8 +107,8 @@ void LiveRun::handle(const Recording::Entry& event) {
       recording_->differs_in_course();
     }
   }
-  // Run the actions that are due by the event's time, or by that of the last action if that is later. Do not run them
-  // up to the present, because a deadline could then overtake the replies in the mailbox.
+  // Run the actions that are due by the event's time. Go no further, or a deadline could overtake the replies that
+  // still wait in the mailbox. If the queue has already reached a later time, use that one.
   while (!has_stopped_ && timers_.next() <= std::max(time, timers_.reached())) {
     timers_.run_next();
     if (!has_stopped_) network_.deliver_at_once();
@@ -117,8 +117,8 @@ void LiveRun::handle(const Recording::Entry& event) {
 
 bool LiveRun::skip_idle_time(VirtualTime next) {
   constexpr double kLongestSleepS = 0.1;
-  // Skip time only in the stress test of an asynchronous run. Its retries double their time, so the test could sleep
-  // for hours while no node works.
+  // Skip time only in the stress test of an asynchronous run. There, each retry waits twice as long as the one before,
+  // so the test could sleep for hours while no node works.
   if (!is_paced_by_test() || !parts_.setup.protocol.is_asynchronous()) return false;
   if (next == kNever || network_.has_busy_nodes()) return false;
   const Duration idle = next - from_real(engine_->now());
@@ -131,8 +131,8 @@ bool LiveRun::skip_idle_time(VirtualTime next) {
 void LiveRun::set_alarm() {
   const VirtualTime next = has_stopped_ ? kNever : timers_.next();
   if (recording_ != nullptr) recording_->is_waiting = next != kNever;
-  const bool has_skipped = skip_idle_time(next);
-  const bool is_alarm_early_enough = !has_skipped && next >= alarm_for_;
+  const bool has_clock_jumped = skip_idle_time(next);  // An alarm that is already set would then ring too late.
+  const bool is_alarm_early_enough = !has_clock_jumped && next >= alarm_for_;
   if (is_alarm_early_enough) return;
 
   // Replace the alarm. Its message carries the due time in the seconds of the config, and its kind has no meaning.
