@@ -104,12 +104,13 @@ void CollectSums::record_lost_result(RoundState& round, std::size_t update, cons
   const MinerIndex miner = round.plan.miner[update];
   const std::uint64_t shards = round.plan.shards[update].count;
 
-  // An update is in no sum if its miner has lost it before it was asked. Then record that the miner's crashes in this
-  // round have had an effect on the run (a "strike").
-  const bool is_in_no_sum = sum_of_update_[update] == nullptr;
-  if (is_in_no_sum) parts_.setup.availability->note_strikes(miner, network::WhenDown::crash, {round.began, now});
+  // If the miner had lost the result before the request, record that its crashes in this round have struck the run.
+  const bool was_lost_before_request = sum_of_update_[update] == nullptr;
+  if (was_lost_before_request)
+    parts_.setup.availability->note_strikes(miner, network::WhenDown::crash, {round.began, now});
 
   parts_.book.revise(round, update, {.outcome = sum.outcome, .is_missed = sum.is_missed});
+  // Count the computing time as destroyed by a fault, unless the sum was merely late.
   if (sum.outcome != WorkOutcome::late) parts_.tally.count_destroyed(round, update, parts_.exchange.held());
 
   // Forget that the miner holds the model, if its failure has destroyed that copy too.

@@ -49,20 +49,21 @@ std::optional<Request> DispatchChunks::begin(RoundState& round, engine::Context&
   const std::size_t miners = in_drawn_order.size();
   round.plan.clear();
   Scheduler* const chunk_sizer = parts_.chunk_sizes();  // null unless the scheduler chooses the sizes of chunks
-  // With such sizes, a backup repeats only a piece of a chunk. Otherwise it repeats the whole chunk.
+  // A backup repeats only a piece of a chunk if the scheduler chooses the sizes, and otherwise the whole chunk.
   const WorkQueue::Source kind_of_backups =
       chunk_sizer != nullptr ? WorkQueue::Source::piece : WorkQueue::Source::backup;
   queues_.emplace(protocol, in_drawn_order, kind_of_backups, dispatcher_->workers());
   const std::uint64_t max_chunks = most_chunks(protocol, shards, miners);
   const Request request = dispatcher_->hand_out(*queues_, max_chunks, context.now(), chunk_sizer);
 
-  // A round without shards sends nothing. It waits for the deadline only if no miner can work.
+  // A round without shards drops that request. It waits for the deadline if no miner can work, and else not at all.
   if (shards == 0) {
     Request wait{.waits_for = WaitKind::queue};
     if (parts_.presence.nobody_can_work()) wait.timeout = protocol.deadline();
     return wait;
   }
-  if (miners < protocol.replication.copies) ++parts_.tally.shortfalls().missing_copies;
+  const bool lacks_miners_for_copies = miners < protocol.replication.copies;
+  if (lacks_miners_for_copies) ++parts_.tally.shortfalls().missing_copies;
   return request;
 }
 

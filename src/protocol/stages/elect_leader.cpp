@@ -88,10 +88,12 @@ std::optional<Request> ElectLeader::on_responses(RoundState& round, const engine
   ++leadership_.totals.timeouts;
   --attempts_left_;
   if (attempts_left_ == 0) {
-    if (rounds_left_ > 0) leadership_.term_leader = next_other(round.number);
+    const bool term_goes_on = rounds_left_ > 0;
+    if (term_goes_on) leadership_.term_leader = next_other(round.number);
     leave_without_work(round);
     return std::nullopt;
   }
+  // The first round of a term takes the rotation's next turn. A later round draws another validator by stake.
   candidate_ = begins_term() ? retries_.next(stakes_) : next_other(round.number);
   return try_candidate(round, context.now());
 }
@@ -109,6 +111,7 @@ std::uint32_t ElectLeader::next_other(Round round) {
   // faulty ones would pass the leadership back and forth.
   std::vector<std::uint32_t> validators(untried_.size());
   std::iota(validators.begin(), validators.end(), 0U);
+  // Put `attempts_left_` into the random key, so that each attempt of the round gets a new draw.
   KeyedRandom random{parts_.tie_seed(RunParts::Tie::turn, round), Purpose::ties, attempts_left_, round};
   const StakeLottery lottery{validators, untried_};
   return lottery.draw(/*excluded=*/{}, random).value_or(candidate_);
@@ -159,12 +162,14 @@ void ElectLeader::leave_without_work(RoundState& round) const {
   round.updates.resize(0);
   round.aggregate = {};
   round.accepted_work.resize(parts_.population.size());
+  // Still report the privacy budget that the earlier rounds have spent.
   if (parts_.differential_privacy)
     round.record.metrics.set(MetricId{"epsilon"}, parts_.differential_privacy->epsilon());
 }
 
 void ElectLeader::report(const RoundState& /*round*/, RunOutcome& outcome) const {
   outcome.leaders = leadership_.totals;
+  // On real threads, convert the extra time to real seconds.
   if (const RealTime* const time = parts_.setup.real_time) outcome.leaders->extra_s *= time->factor();
 }
 

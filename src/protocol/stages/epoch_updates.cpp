@@ -74,7 +74,7 @@ EpochUpdates::EpochUpdates(const RunParts& parts)
       needs_similarity_(somebody_evaluates_by(*parts.setup.validators, EvaluationMethod::similarity)),
       needs_values_(somebody_evaluates_by(*parts.setup.validators, EvaluationMethod::loss_improvement)),
       index_of_miner_(parts.population.size()),
-      gains_(leaves_out_earlier_work(parts.setup) ? parts.population.size() : 0) {}
+      surpluses_(leaves_out_earlier_work(parts.setup) ? parts.population.size() : 0) {}
 
 double EpochUpdates::samples_of(const WorkPlan& plan, std::size_t update) const {
   return plan.merged_samples.empty() ? parts_.workload.samples(plan.shards[update]) : plan.merged_samples[update];
@@ -84,7 +84,7 @@ EpochUpdate EpochUpdates::describe(const RoundState& round, std::size_t update) 
   EpochUpdate described;
   described.miner = round.rated_plan().miner[update];
 
-  // Recomputation needs the samples. An attacker's are correct only in a round in which it pauses its attack.
+  // Count the samples for recomputation. They are correct if the miner is honest, or pauses its attack in this round.
   const bool is_correct =
       parts_.population.behavior(described.miner).is_honest() || round.is_paused_attacker(described.miner);
   if (needs_samples_) described.samples = samples_of(round.rated_plan(), update);
@@ -147,13 +147,14 @@ void EpochUpdates::add(const RoundState& round) {
 
 void EpochUpdates::end_epoch() {
   const std::vector<EpochUpdate> updates = std::exchange(latest_, {});
-  if (gains_.empty()) return;  // The ratings leave out no earlier work, so none are moved.
+  if (surpluses_.empty()) return;  // The ratings leave out no earlier work, so none are moved.
 
-  // Add up the ratings in two ways: for the latest updates alone, and for all work of the epoch. Recomputation rates an
-  // update by its correct samples. Without recomputation, all updates count as equally good here, and `similarity`
-  // stands for any other method.
-  const auto method = needs_samples_ ? EvaluationMethod::recomputation : EvaluationMethod::similarity;
+  // Rate an update by its correct samples if a validator recomputes updates. Otherwise rate all updates alike.
   const auto rating = [this](const EpochUpdate& update) { return needs_samples_ ? update.correct_samples : 1.0; };
+  constexpr EvaluationMethod kAnyOtherMethod = EvaluationMethod::similarity;  // epoch_factor() treats them all alike.
+  const auto method = needs_samples_ ? EvaluationMethod::recomputation : kAnyOtherMethod;
+
+  // Add up the ratings in two ways: for the latest updates alone, and for all work of the epoch.
   RunningSum total_of_latest;
   RunningSum total_of_epoch;
   for (const EpochUpdate& update : updates) {
@@ -162,17 +163,17 @@ void EpochUpdates::end_epoch() {
   }
   if (total_of_latest.value() == 0) return;
 
-  // A miner's gain is its share of the first total, minus its share of the second.
+  // A miner's surplus is its share of `total_of_latest`, minus its share of `total_of_epoch`.
   for (const EpochUpdate& update : updates) {
     const double latest_share_per_rating = 1 / total_of_latest.value();
     const double epoch_share_per_rating = update.epoch_factor(method) / total_of_epoch.value();
-    gains_[update.miner] += rating(update) * (latest_share_per_rating - epoch_share_per_rating);
+    surpluses_[update.miner] += rating(update) * (latest_share_per_rating - epoch_share_per_rating);
   }
 }
 
 double EpochUpdates::moved_ratings() const {
   RunningSum moved;
-  for (const double gain : gains_) moved.add(std::max(0.0, gain));
+  for (const double surplus : surpluses_) moved.add(std::max(0.0, surplus));
   return moved.value();
 }
 

@@ -63,7 +63,7 @@ class EpochUpdates {
   /// The share of an epoch's ratings that other miners would have got with RatedWork::epoch, summed over the epochs. A
   /// miner's gains and losses offset each other.
   [[nodiscard]] double moved_ratings() const;
-  void serialize(Archive& archive) { archive(latest_, gains_, index_of_miner_); }
+  void serialize(Archive& archive) { archive(latest_, surpluses_, index_of_miner_); }
 
  private:
   /// Returns what the validators need to know about this update of the round's rated plan.
@@ -81,7 +81,9 @@ class EpochUpdates {
   bool needs_values_;      // Some validator evaluates by loss_improvement.
   std::vector<EpochUpdate> latest_;
   std::vector<std::uint32_t> index_of_miner_;  // [miners] in `latest_`; only valid if that update is the miner's
-  std::vector<double> gains_;  // [miners] in shares of an epoch's ratings; empty if no earlier work is left out
+  // [miners] The shares of the ratings that each has won because only its latest update is rated, summed over the
+  // epochs. It is empty if no earlier work is left out.
+  std::vector<double> surpluses_;
 };
 
 }  // namespace stakemine::protocol

@@ -76,7 +76,7 @@ void JudgeLeader::undo_leaders_work(RoundState& round) {
   if (parts_.reputations) {
     Archive restore{std::string_view{committed.reputations}};
     restore(*parts_.reputations);
-    // These miners take their new identities again when they fail a check.
+    // A miner takes a new identity after a failed check, so repeat that failure for these miners.
     parts_.reputations->observe(/*passed=*/{}, /*failed=*/round.new_identities);
   }
 

@@ -27,6 +27,7 @@ class MergeResults final : public RoundStage {
     std::vector<MinerShards> accepted;
     for (std::size_t update = 0; update < round.plan.size(); ++update) {
       accepted.push_back({.miner = round.plan.miner[update], .shards = round.plan.shards[update]});
+      // The update of such work is a single number: the hash of its result.
       if (round.updates.is_stored()) accepted.back().update = round.updates.row(update).front();
     }
     const bool has_result = merger_.merge(std::move(accepted));

@@ -8,6 +8,15 @@
 #include <utility>
 
 namespace stakemine::protocol {
+namespace {
+
+// Whether an incomplete delivery has carried the whole aggregate, which precedes the updates in the message.
+bool has_carried_aggregate(const ValidatorTransfer::Delivery& delivery) {
+  const auto bytes_before_updates = static_cast<double>(delivery.bytes - delivery.check_bytes);
+  return delivery.carried_bytes > 0 && delivery.carried_bytes >= bytes_before_updates;
+}
+
+}  // namespace
 
 std::optional<Request> ProposeAggregate::begin(RoundState& round, engine::Context& context) {
   const VirtualTime now = context.now();
@@ -92,6 +101,7 @@ std::optional<Request> ProposeAggregate::next_request(const RoundState& round, V
 }
 
 std::optional<Request> ProposeAggregate::send(const RoundState& round, VirtualTime now) {
+  // If the leader pauses or is cut off now, wait for the end of that. It fails if that outage lasts a whole timeout.
   if (network::MessageFaults* const messages = parts_.setup.messages) {
     const network::Outage outage = messages->leader_outage(now, /*least=*/Duration{0});
     const bool is_in_outage = outage.from <= now;
@@ -128,11 +138,9 @@ std::optional<Request> ProposeAggregate::on_responses(RoundState& round, const e
       receive(round, delivery);
       continue;
     }
-    // The delivery is incomplete. If an early quorum has interrupted a check after the aggregate had arrived, the
-    // validator is up to date, but undecided. The aggregate precedes the updates in the message.
-    const auto bytes_before_updates = static_cast<double>(delivery.bytes - delivery.check_bytes);
-    const bool has_aggregate = delivery.carried_bytes > 0 && delivery.carried_bytes >= bytes_before_updates;
-    if (has_ended_early && delivery.is_check && has_aggregate) {
+    // An early quorum may interrupt a check. If the validator has the aggregate by then, it is current, but undecided.
+    const bool is_interrupted_check = has_ended_early && delivery.is_check;
+    if (is_interrupted_check && has_carried_aggregate(delivery)) {
       leadership_.is_behind[delivery.validator] = 0;
       led_.opinions[delivery.validator] = Opinion::undecided;
     }

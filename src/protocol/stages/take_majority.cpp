@@ -86,6 +86,7 @@ void TakeMajority::count_wrong_copies(RoundState& round, std::span<const std::si
       const bool agrees = winner && comparison.agree(update, *winner);
       const bool is_right = !recomputation.is_wrong(update);
       if (is_right) {
+        // Count a right copy as rejected only if a majority has outvoted it.
         if (winner && !agrees) ++right_rejected;
         continue;
       }

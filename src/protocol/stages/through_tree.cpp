@@ -23,9 +23,9 @@ std::optional<Request> ThroughTree::route(const RoundState& round, std::optional
   const bool is_announced = request->tag == tree.request();
   if (!is_announced) tree.begin_round({.request = request->tag, .is_relayed = true});
 
-  // Replace 0, which means "all responses", by their number. The request then counts as one that may end early, and
-  // aggregators can end it.
-  if (request->required == 0) request->required = request->targets.size();
+  // Aggregators must be able to end the request early. Any `required` above 0 allows that, even the number of targets.
+  const bool waits_for_all = request->required == 0;
+  if (waits_for_all) request->required = request->targets.size();
   return request;
 }
 

@@ -65,8 +65,8 @@ void VerifyUpdates::recompute(RoundState& round, RangeToVerify& range) {
   Recomputation recomputation{round, parts_.population, parts_.workload};
   range.is_audited = true;
 
-  // Charge the coordinator's work only for the range's first check, of any kind. A range comes here again if it was
-  // rejected and another miner has computed it anew, but the simulated coordinator then still has its own result.
+  // Charge the coordinator's work only if the range has not been checked before. A second audit follows if another
+  // miner computes a rejected range anew. It costs nothing, because the coordinator still has its result.
   const bool is_first_check = !range.is_checked;
   if (is_first_check) {
     range.is_checked = true;
@@ -118,6 +118,7 @@ std::vector<std::size_t> VerifyUpdates::undecided(RoundState& round) {
   // Judge blocks of ranges in parallel.
   std::vector<Judged> of_blocks(index_block_count(ranges_.size()));
   run_index_blocks(runner_, ranges_.size(), [&](IndexBlock block) {
+    // Only for speed: load the author of each open range's latest update into the CPU's cache.
     for (std::size_t index = block.first; index < block.end; ++index)
       if (ranges_[index].is_open) __builtin_prefetch(&authors_[ranges_[index].updates.back()]);
 
@@ -178,6 +179,7 @@ VerifyUpdates::Decisions VerifyUpdates::decisions_of(const RoundState& round, st
                                                      std::size_t end) const {
   Decisions decisions;
   decisions.accepted.reserve(end - first_range);
+  // Only for speed: load the author of each range's latest update into the CPU's cache.
   for (std::size_t index = first_range; index < end; ++index)
     __builtin_prefetch(&authors_[ranges_[index].updates.back()]);
 
@@ -245,7 +247,8 @@ void VerifyUpdates::finish(RoundState& round) {
   metrics.set(kAcceptedResults, accepted_.size());
   for (const MinerIndex miner : failed) ++failed_checks_[miner];
 
-  // Replace `passed` and `failed` by one outcome for each miner, if its work is checked in many pieces.
+  // If work is checked in many pieces, judge each miner by all of its pieces together. Note in each offence which
+  // share of them was outvoted, and replace `passed` and `failed` by one outcome for each miner.
   if (parts_.setup.protocol.pieces) {
     const VoteTally votes{parts_, round, ranges_};
     votes.weigh(round.offences);
@@ -259,11 +262,13 @@ void VerifyUpdates::finish(RoundState& round) {
   const bool has_accepted_copy = !accepted_.empty() && accepted_.back() >= ranges_.size();
   if (has_accepted_copy) round.one_update_per_miner = false;
 
-  // Keep the accepted updates, and count the shards of the other ranges as lost.
+  // Tally the lost work of an asynchronous round here. A synchronous round derives it later from its accepted work.
   if (parts_.setup.protocol.is_asynchronous()) {
     for (const RangeToVerify& range : ranges_)
       if (!range.accepted) parts_.book.lost_work().lose(round.plan.shards[range.updates.front()]);
   }
+
+  // Keep the accepted updates, and count the shards of the other ranges as lost.
   keep_updates(round.plan, round.updates, accepted_);
   verified_.accepted_shards += static_cast<double>(round.plan.shard_count());
   metrics.add(kLostShards, shards_to_verify_ - round.plan.shard_count());
