@@ -10,6 +10,7 @@
 namespace stakemine::protocol {
 namespace {
 
+// Returns the tag of the request to which the message belongs.
 std::uint64_t queued_tag(const engine::Message& message) {
   return message.body.as<engine::ScatterItem>().tag;
 }
@@ -35,6 +36,8 @@ void QueuedTransport::queue_request(std::span<engine::Message> messages) {
   const VirtualTime due = messages.front().time;
   const std::uint64_t tag = queued_tag(messages.front());
   queue_responses(due);  // The responses that came first get their turns first.
+
+  // Move each message to the time at which the coordinator has handled it, and record the delays of all but probes.
   departures_.resize(messages.size());
   queue_.send_all(due, {tag, tie_seed_}, departures_);
   for (std::size_t i = 0; i < messages.size(); ++i) {
@@ -62,6 +65,7 @@ void QueuedTransport::send(std::span<const engine::Message> departures) {
 
 VirtualTime QueuedTransport::next_event() const {
   const VirtualTime on_links = inner_.next_event();
+  // A response that has its turn is handled before any that has none yet.
   if (!queued_.empty()) return std::min(on_links, queued_.front().time);
   if (reached_.empty()) return on_links;
   const VirtualTime earliest_handling = later(reached_.front().time, queue_.message_time());
@@ -82,8 +86,8 @@ void QueuedTransport::advance(VirtualTime until, std::vector<engine::Message>& a
     if (times_ != nullptr) times_->note_response(miner_of(message.source), queued_tag(message), message.time);
   }
 
-  // Queue the responses that came early enough to be handled before `until`. No message that the coordinator has yet
-  // to send can get ahead of them.
+  // Give turns only to the responses that came early enough to be handled before `until`. A later one must wait for
+  // its turn, because a message that the coordinator has yet to send could get ahead of it.
   const VirtualTime latest_in_time = until - queue_.message_time() - Duration{1};
   queue_responses(latest_in_time);
 
@@ -128,9 +132,9 @@ bool QueuedTransport::carry_responses(const engine::Batch& batch, std::span<Virt
   if (times_ != nullptr) {
     for (std::size_t i = 0; i < arrivals.size(); ++i) {
       const std::uint32_t node = miner_of(batch.nodes[i]);
-      // Make sure that the request has an entry, and keep its delay if it has one. A request that did not travel over
-      // the links has none yet.
-      times_->note_request(node, batch.tag, times_->delay(node, batch.tag));
+      // note_response() needs an entry, which a request lacks if it did not travel over the links. So note it again.
+      const Duration known_delay = times_->delay(node, batch.tag);  // 0 without an entry
+      times_->note_request(node, batch.tag, known_delay);
       times_->note_response(node, batch.tag, arrivals[i]);
     }
   }

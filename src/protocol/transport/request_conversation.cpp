@@ -79,7 +79,7 @@ void RequestConversation::on_response(const Errand& errand, Post& post, VirtualT
   // If the order of simultaneous responses was drawn, this response is the last that counts.
   const bool has_drawn_order = request.tie_seed != 0;
   if (has_drawn_order) is_complete_ = true;
-  if (is_complete_) return;
+  if (is_complete_) return;  // close() has completed the request too, if this was its last open errand.
 
   // Otherwise all responses of this moment count, as in the engine's scatter. Move the deadline to the next nanosecond.
   const VirtualTime next = later(now, Duration{1});
@@ -93,7 +93,7 @@ void RequestConversation::on_reminder(std::uint64_t key, Post& post, VirtualTime
     if (now == due_) is_complete_ = true;  // Otherwise it is the deadline of an earlier request.
     return;
   }
-  const auto target = static_cast<std::uint32_t>(key);
+  const auto target = static_cast<std::uint32_t>(key);  // Any other key is the index of a target to give up.
   if (is_open_[target]) give_up(target, post);
 }
 
@@ -119,6 +119,7 @@ std::optional<Duration> RequestConversation::serve(const Errand& errand, Virtual
 std::uint64_t RequestConversation::response_bytes(const Errand& errand) const {
   const auto sizes = round_.request.response_bytes;
   if (sizes.size() == 1) return sizes.front();  // All responses are equal.
+  // An errand of an earlier request has no index among the targets, and takes the first size.
   return sizes[target_of(errand).value_or(0)];
 }
 
