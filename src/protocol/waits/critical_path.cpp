@@ -58,7 +58,8 @@ void CriticalPath::begin_request(const RoundState& round) {
   enter(round);
   tally_.extend({WaitKind::coordinator, round.request_sent});
   asks_miners_ = !request.targets.empty() && miner_of(request.targets.front()) < parts_.population.size();
-  // Visits are measured under the wall clock, where nothing simulates links or delays.
+  // Visits are measured under the wall clock, where nothing simulates links or delays. The optional function
+  // `setup.links` then returns null.
   measures_visits_ = asks_miners_ && setup.real_time == nullptr && setup.links && setup.links() == nullptr;
   // Prepare one entry of `visits_` for each miner that is asked.
   if (measures_visits_) {
@@ -98,7 +99,8 @@ void CriticalPath::complete(RoundTrip& trip) {
   const bool has_waited_for_thread = !waits_for_threads_.empty() && waits_for_threads_[trip.miner] > Duration{0};
   if (has_waited_for_thread) {
     trip.held += waits_for_threads_[trip.miner];
-    if (trip.reached == kNever) trip.reached = trip.ended - trip.held;  // No thread has taken it from the mailbox.
+    // If no thread has taken the request, it has waited in the miner's mailbox until the trip ended.
+    if (trip.reached == kNever) trip.reached = trip.ended - trip.held;
   }
   if (queue() == nullptr) return;
 
@@ -135,7 +137,7 @@ std::size_t CriticalPath::awaited_target(const Request& request, const engine::R
   for (std::size_t target = arrivals.size(); target-- > 0;)
     if (arrivals[target] == now) return target;
 
-  // Take the last response if it has completed the request, or if the request ended within a nanosecond of it.
+  // List the missing responses, and find the last one that has arrived.
   std::vector<std::size_t> missing;
   std::optional<std::size_t> last;
   for (std::size_t target = 0; target < arrivals.size(); ++target) {
@@ -145,6 +147,8 @@ std::size_t CriticalPath::awaited_target(const Request& request, const engine::R
       last = target;
     }
   }
+
+  // Take that response if it has completed the request. If it has met a condition, the end may follow 1 ns later.
   const std::uint64_t required = request.required > 0 ? request.required : arrivals.size();
   const bool has_enough = responses.count >= required;
   if (last && (has_enough || now - arrivals[*last] <= Duration{1})) return *last;
@@ -162,7 +166,8 @@ std::size_t CriticalPath::awaited_target(const Request& request, const engine::R
 
 Duration CriticalPath::lag_of(std::size_t target, const Request& request, const engine::Responses& responses,
                               VirtualTime now) const {
-  if (request.targets.size() < 2 || measures_visits_) return Duration{0};
+  if (request.targets.size() < 2) return Duration{0};
+  if (measures_visits_) return Duration{0};  // The wall clock times only some targets, so the lag is unknown.
   const auto arrival_of = [&](std::size_t index) {
     if (parts_.setup.tree == nullptr) return responses.arrivals[index];
     // Estimate the arrival at the miner's aggregator, because the updates of a tree reach the coordinator together.
@@ -308,6 +313,7 @@ void CriticalPath::follow_timer(const Request& request, VirtualTime now) {
       tally_.extend(stretch);
     }
   }
+  // Give the rest the request's own cause. If that is a timeout, `missing` blames it on a node that is down.
   tally_.extend({.kind = request.waits_for, .until = now, .missing = WorkOutcome::down});
 }
 
@@ -322,8 +328,8 @@ void CriticalPath::count_exchange_time(Duration time) {
 void CriticalPath::end_request(const RoundState& round, const engine::Responses& responses, VirtualTime now) {
   const Request& request = round.request;
   const std::uint64_t stage_tag = request.tag & kStageTag;
-  // This matters only if no miner is asked. Any targets are then validators.
-  const bool waits_for_votes = !request.targets.empty() || stage_tag == kVoteTag || stage_tag == kRatingTag;
+  const bool asks_validators = !request.targets.empty() && !asks_miners_;
+  const bool waits_for_votes = asks_validators || stage_tag == kVoteTag || stage_tag == kRatingTag;
   const Duration earlier_uploads = tally_.uploads();
   std::optional<std::uint32_t> cut;  // the partition or outage that explains a timeout
   if (request.conversation != nullptr) {

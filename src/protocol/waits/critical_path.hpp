@@ -88,7 +88,8 @@ class CriticalPath {
   /// Returns the index of the target whose response is on the critical path of the request.
   [[nodiscard]] std::size_t awaited_target(const Request& request, const engine::Responses& responses,
                                            VirtualTime now) const;
-  /// Returns how long after all others the target has responded, counting no time after `now`.
+  /// Returns how long after all others the target has responded, counting no time after `now`. It is negative if
+  /// another target was later; the tally ignores such a lag.
   [[nodiscard]] Duration lag_of(std::size_t target, const Request& request, const engine::Responses& responses,
                                 VirtualTime now) const;
   /// Records how long the last trip has ended after the latest trip of any other miner.
