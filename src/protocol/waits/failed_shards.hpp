@@ -30,9 +30,10 @@ class FailedShards {
 
   /// Whether the first of these shards had failed when they were sent.
   [[nodiscard]] bool is_retry(ShardRange shards, VirtualTime sent) const {
-    // Go back through the failures that begin at or before the first shard, while one of those left ends after it.
+    // Search backwards from the last failure that begins at or before the first shard.
     const auto end = std::ranges::upper_bound(failures_, shards.first, {}, first_shard);
     auto index = static_cast<std::size_t>(end - failures_.begin());
+    // Stop when none of the remaining failures reaches that shard.
     while (index > 0 && reach_[index - 1] > shards.first) {
       --index;
       const Failure& failure = failures_[index];
@@ -45,7 +46,7 @@ class FailedShards {
  private:
   static std::uint64_t first_shard(const Failure& failure) { return failure.shards.first; }
 
-  std::vector<Failure> failures_;
+  std::vector<Failure> failures_;     // sorted by their first shards
   std::vector<std::uint64_t> reach_;  // [failures] the largest end among the ranges up to this one
 };
 

@@ -54,7 +54,7 @@ struct DelaySample {
   }
 
   [[nodiscard]] std::string fullest_link(const network::Network& links) const {
-    // Ask the network if no load was measured.
+    // Without measured loads, let the network name the link.
     if (busy_s.empty()) return links.fullest_link(delay.miner, delay.direction);
     const auto fullest = static_cast<std::size_t>(std::ranges::max_element(busy_s) - busy_s.begin());
     const std::string_view name = route[fullest].name;
@@ -66,6 +66,7 @@ struct DelaySample {
 DelaySample sample_of(const LinkWait& delay, const RequestTrips& trips, const network::Network& links) {
   DelaySample sample{delay};
   links.add_route(delay.miner, delay.direction, sample.route);
+  // A miner's own link has no name. It can delay a transfer only if the miner may have several at once.
   const auto is_own_link = [](const network::RouteLink& link) { return link.name.empty(); };
   if (!trips.share_own_links) std::erase_if(sample.route, is_own_link);
   const bool needs_loads = sample.route.size() > 1;  // They only serve to choose among several links.
@@ -104,7 +105,7 @@ void name_full_links(std::span<const LinkWait> delays, const RequestTrips& trips
   // Use systematic sampling: lay the delays end to end, and put a point into the middle of each of kSamples equal
   // steps. A delay that contains points becomes a sample, and stands for one step for each of them.
   const Duration step = std::max(Duration{1}, total / kSamples);
-  Duration since_point = step / 2;
+  Duration since_point = step / 2;  // The first point thus comes after half a step.
   std::vector<DelaySample> samples;
   for (LinkWait delay : delays) {
     since_point += delay.added;

@@ -11,7 +11,7 @@ namespace {
 // Whether the cut is the reason why a message is missing.
 bool is_stopped_by(const network::FirstCut& cut, const network::MessageFate& fate, VirtualTime departure,
                    VirtualTime limit) {
-  // A message whose fate is to be lost from the start cannot be stopped by a later cut.
+  // If the message is lost from the start, blame only a cut that was there at its departure.
   if (fate.lost) return cut.time == departure;
   return cut.time < limit;
 }
@@ -49,19 +49,20 @@ void RoundTripDivider::add_timeout(VirtualTime until, std::optional<MinerIndex> 
   tally_.extend({.kind = WaitKind::timeout, .until = until, .miner = miner, .missing = missing, .cut = cut});
 }
 
-void RoundTripDivider::add_wait_for_cut(Crossing& crossing, Duration delay) {
+void RoundTripDivider::add_wait_for_cut(Crossing& crossing, Duration retransmission_delay) {
   network::MessageFaults& faults = *parts_.setup.messages;
   const network::MessageHop hop = faults.hop_of(trip_.miner);
   const VirtualTime until = std::min(crossing.until, limit_);
   const network::FirstCut cut = faults.first_cut(hop, crossing.from);
   if (cut.time >= until) return;  // No cut has struck the transfer.
-  // Take the longer of two times, because a message waits while its path is cut, and then for its next attempt.
-  const Duration until_next_attempt = std::min(delay, until - cut.time);
+
+  // The message goes on only when its next attempt is due and the cut is over, so take the longer of the two waits.
+  const Duration until_next_attempt = std::min(retransmission_delay, until - cut.time);
   const Duration while_cut = faults.time_cut(hop, {cut.time, until});
   const Duration wait = std::max(until_next_attempt, while_cut);
   crossing.from += wait;
-  // Move the end alone by the part of the wait beyond `delay`, which that end includes already.
-  if (wait > delay) crossing.alone = later(crossing.alone, wait - delay);
+  // `crossing.alone` includes the retransmission delay already, so add only the rest of the wait.
+  if (wait > retransmission_delay) crossing.alone = later(crossing.alone, wait - retransmission_delay);
   add_timeout(crossing.from, trip_.miner, WorkOutcome::lost, cut.entry);
 }
 
@@ -70,12 +71,14 @@ void RoundTripDivider::add_wait_for_miner() {
   const network::Outage gap{tally_.covered(), trip_.sent};
   if (gap.until <= gap.from) return;
   network::MessageFaults* const faults = parts_.setup.messages;
-  if (outages() != nullptr) outages()->forget_before(trip_.miner, gap.from);
+  if (outages() != nullptr) outages()->forget_before(trip_.miner, gap.from);  // This only speeds up the searches.
   network::FirstCut cut;
   if (faults != nullptr) cut = faults->first_cut(faults->hop_of(trip_.miner), gap.from);
   if (cut.time >= gap.until) {
-    // No cut lies in the gap, so count it as an absence of miners, unless the coordinator itself may have been late.
-    const bool may_be_late_coordinator = parts_.setup.real_time != nullptr && outages() == nullptr;
+    // No cut lies in the gap, so count it as an absence of miners. The exception is a run under the wall clock whose
+    // miners have no outages. There the coordinator itself may have been late.
+    const bool has_wall_clock = parts_.setup.real_time != nullptr;
+    const bool may_be_late_coordinator = has_wall_clock && outages() == nullptr;
     if (!may_be_late_coordinator) tally_.extend_without_miners(gap.until);
     return;
   }
@@ -105,8 +108,8 @@ bool RoundTripDivider::add_faults(Crossing& crossing, network::Direction directi
   // Find out when the message would have arrived with its faults, but without other transfers.
   const VirtualTime arrival_alone = faults.arrival_on(hop, fate, crossing.from, alone.value_or(Duration{0}));
   if (is_missing) {
-    if (arrival_alone == kNever) return false;
-    // The message would have arrived alone, so follow it until a later cut stops it.
+    if (arrival_alone == kNever) return false;  // Its faults have lost it.
+    // Without other transfers it would have arrived. Count it as under way until the next lasting cut.
     const network::FirstCut later_cut = faults.first_lasting_cut(hop, {arrival_alone, limit_});
     limit_ = std::min(limit_, later_cut.time);
   }
@@ -177,7 +180,7 @@ bool RoundTripDivider::follows_miner_clock() const {
 
 VirtualTime RoundTripDivider::failure_time(VirtualTime sent, VirtualTime returned) const {
   if (outages() == nullptr || sent == kNever) return kNever;
-  // A miner with its own clock may have begun the work before the sending, so an earlier failure counts too.
+  // A miner with its own clock may have begun the work before the sending. A failure costs that work from `free` on.
   if (follows_miner_clock()) sent = std::min(sent, parts_.clocks->start_of(trip_.miner).free);
   outages()->forget_before(trip_.miner, sent);  // This only speeds up the searches for outages.
   if (returned != kNever) return kNever;
@@ -208,14 +211,14 @@ void RoundTripDivider::add_until(VirtualTime until) {
     const bool has_returned = add_message(network::Direction::to_hub);
     if (has_returned) extend(WaitKind::queue, until);
   }
-  // Count the time that is left as a timeout.
+  // If the steps above have not covered the time up to `until`, count the rest as a timeout.
   const WorkOutcome missing = fails < until ? WorkOutcome::down : WorkOutcome::lost;
   add_timeout(until, trip_.miner, missing, cut_);
 }
 
 bool RoundTripDivider::add_leg(const network::TreeLeg& leg, WaitKind kind, std::optional<MinerIndex> miner) {
   if (leg.departed == kNever) return false;
-  // Add the time until the sender has the message and does not pause, and then the wait in its queue.
+  // Add the time until the sender is ready to send (`due`), and then the wait in its queue.
   extend(leg.follows_pause ? WaitKind::paused : kind, leg.due);
   extend(WaitKind::queue, leg.departed);
   if (leg.is_lost) return false;
@@ -267,11 +270,11 @@ void RoundTripDivider::add_until(VirtualTime until, std::span<const network::Tre
     } else {
       const VirtualTime child_has_response = steps[1].up.handled;
       add_until(std::min(limit_, child_has_response), steps.subspan(1));
-      limit_ = std::min(until, fails);  // The hops below have changed it.
+      limit_ = std::min(until, fails);  // Restore the limit, which the recursive call has changed.
     }
     (void)add_leg(up, WaitKind::upload, miner);
   }
-  // Count the time that is left as a timeout.
+  // If the steps above have not covered the time up to `until`, count the rest as a timeout.
   const WorkOutcome missing = fails < until ? WorkOutcome::down : WorkOutcome::lost;
   add_timeout(until, miner, missing, cut_);
 }

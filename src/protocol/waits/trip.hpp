@@ -90,8 +90,8 @@ class RoundTripDivider {
   void add_timeout(VirtualTime until, std::optional<MinerIndex> miner, WorkOutcome missing,
                    std::optional<std::uint32_t> cut);
   /// Adds the time for which cuts have held a transfer, and moves the start of the crossing behind it.
-  /// \param delay is what retransmissions would add to the transfer if it were alone.
-  void add_wait_for_cut(Crossing& crossing, Duration delay);
+  /// \param retransmission_delay of the transfer without other transfers. `crossing.alone` includes it.
+  void add_wait_for_cut(Crossing& crossing, Duration retransmission_delay);
   /// Adds the waits that the faults of a message have caused, and moves the start of the crossing behind them. Returns
   /// false if the faults have lost the message. \param alone is its time alone on the links, if that is known.
   [[nodiscard]] bool add_faults(Crossing& crossing, network::Direction direction, std::optional<Duration> alone);

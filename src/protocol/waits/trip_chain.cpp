@@ -24,7 +24,8 @@ std::optional<ChainLink> chunk_before(const TripLog& trips, std::size_t index) {
 // Returns the trip whose end has allowed the sending of this one. That is the last one that had ended by then.
 std::optional<ChainLink> cause_of_sending(const TripLog& trips, std::size_t index) {
   const RoundTrip trip = trips[index];
-  const std::size_t ended_by_sending = trips.ended_before(later(trip.sent, Duration{1}));
+  const VirtualTime just_after_sending = later(trip.sent, Duration{1});
+  const std::size_t ended_by_sending = trips.ended_before(just_after_sending);
   const std::size_t candidate_count = std::min(index, ended_by_sending);  // The cause also precedes it in the log.
   if (candidate_count == 0) return {};
   const std::size_t last = candidate_count - 1;
@@ -36,11 +37,11 @@ std::optional<ChainLink> cause_of_sending(const TripLog& trips, std::size_t inde
   for (std::size_t earlier = candidate_count; earlier-- > 0;) {
     const RoundTrip other = trips[earlier];
     if (other.ended != cause.until) break;
-    // The difference wraps around, and so is too large, if the shard lies before the other range.
+    // Test whether the other range contains this trip's first shard. A negative difference wraps around, and fails.
     const bool has_first_shard = trip.shards.first - other.shards.first < other.shards.count;
     const bool is_retried = !other.has_arrived && has_first_shard;
     const std::pair match{is_retried, other.miner == trip.miner};
-    if (match < best_match) continue;
+    if (match < best_match) continue;  // On a tie, this earlier trip wins.
     best_match = match;
     cause.trip = earlier;
   }

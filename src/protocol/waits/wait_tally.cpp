@@ -29,8 +29,8 @@ void WaitTally::extend(const Stretch& stretch) {
     waits_.missing = stretch.missing;
     waits_.cut = stretch.missing == WorkOutcome::lost ? stretch.cut : std::nullopt;
   }
-  // Add the time to a recent share with the same cause, if there is one. This keeps the list short while the path stays
-  // with one miner, which gives about one share of each kind.
+  // Keep the list short by merging the share into a recent one with the same cause; fill_parts() merges the rest.
+  // One miner gives about one share of each kind, so look back that far.
   const std::size_t kind_count = kWaitColumns.size();
   const std::size_t recent_count = std::min(shares_.size(), kind_count);
   const auto recent = std::span{shares_}.last(recent_count);
