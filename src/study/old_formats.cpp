@@ -29,16 +29,17 @@ class OldJournalSource final : public CandidateSource {
 
   // Runs the candidate as an old release did. An empty sample stands in for the runs that it did not make.
   std::optional<Sample> measure(SeedRange seeds, Hardware hardware) override {
-    if (has_ended_) return std::nullopt;                                 // It gave the last candidate no further seeds.
-    if (hardware == Hardware::slower_with_long_limits) return Sample{};  // It never tried longer time limits.
+    // Old releases gave the last candidate no further seeds, and never tried longer time limits.
+    if (has_ended_) return std::nullopt;
+    if (hardware == Hardware::slower_with_long_limits) return Sample{};
     std::optional<Sample> sample = inner_->measure(seeds, hardware);
     if (!sample) {
-      // It tested a safer time limit only on slower hardware.
+      // They tested a safer time limit only on slower hardware, so its runs on the config's hardware may be missing.
       const bool may_have_been_skipped = hardware == Hardware::as_described && rules().tests_margin;
       if (may_have_been_skipped) return Sample{};
       return std::nullopt;
     }
-    for (RunFacts& run : sample->runs) run.unobserved_faults.reset();  // It ignored which faults had struck.
+    for (RunFacts& run : sample->runs) run.unobserved_faults.reset();  // They ignored which faults had struck.
     return sample;
   }
 
@@ -101,8 +102,9 @@ StoredRules stored_rules(const PlanConfig& plan, const TrialRecord* stored) {
   using Index = StoredRuleIndex;
   StoredRules rules;
   if (stored == nullptr) {
-    // Without a record, only the field `digits` tells a plan of 0.9.0 or later from an older one.
-    rules.is_at_boundary = plan.digits.has_value();
+    // The rules for a candidate at a boundary exist since 0.9.0. Without a record, only `digits` reveals such a plan.
+    const bool is_since_0_9_0 = plan.digits.has_value();
+    rules.is_at_boundary = is_since_0_9_0;
     rules.has_old_judge = true;
     return rules;
   }
@@ -155,13 +157,13 @@ experiment::FigureTraits traits_by_name(std::string_view path) {
   const bool is_newly_steady = traits.kind == FigureKind::steady && !was_steady_by_name(name);
   if (is_newly_steady || name == "busy_forward" || name == "busy_back") traits.kind = FigureKind::plain;
 
-  // For a figure of the user's, guess from its name whether a run can improve it by doing less work.
+  // For a figure of the user's, guess the effect of lost work: it makes a time or a number of bytes look better.
   if (traits.lost_work == unknown) {
     const bool is_time_or_bytes = name.ends_with("_s") || name.find("bytes") != std::string_view::npos;
     traits.lost_work = is_time_or_bytes ? flatters_run : no_gain;
   }
-  // Treat a quality, or a total until a target, like the useful work itself (`counted`). Any condition on such a figure
-  // switched off the implied condition on the useful work.
+  // In old releases, a condition on a quality or on a total until a target switched off the implied condition on the
+  // useful work. Today the trait `counted` has that effect.
   const bool is_quality =
       name.starts_with("test_") || name == "train_loss" || name == "error_rate" || path.starts_with("scores/");
   if (is_quality || traits.lost_work == until_target) traits.lost_work = counted;

@@ -192,7 +192,7 @@ class FirstRank {
     }
   }
 
-  // Stores the result of a run that this rank has made, frees its resources, and lets the batch add further runs.
+  // Stores the result of a run that `rank` has made, frees its resources, and lets the batch add further runs.
   void store(std::size_t rank, EndedRun ended) {
     if (ended.failure) std::rethrow_exception(ended.failure);
     store_ended_run(batch_, ended);

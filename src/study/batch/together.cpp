@@ -38,11 +38,11 @@ class SharedQueue {
     };
     wake_parts();
     while (!parts_.empty()) {
+      // All parts sleep. Only a queued run can wake one, or the stop that follows a failure.
       const bool can_go_on = !is_stopped_ && (failure_ || !runs_.empty());
       STAKEMINE_ASSERT(can_go_on, "parts wait only for runs and for each other");
       if (!failure_) noting_failure(make_queued_runs);
-      // Stop the parts after a failure. That is safe only here, where no run is active, because a stopped part destroys
-      // the batch that its runs use.
+      // After a failure, stop the parts. A stopped part destroys its batch, so this must wait until no run is active.
       if (failure_) is_stopped_ = true;
       runs_.clear();
       wake_parts();

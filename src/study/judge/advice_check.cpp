@@ -60,12 +60,12 @@ ComparedFigure compare_rates(std::string_view metric, double before, double afte
   return ComparedFigure{metric, before, after, after / std::max(before, kStalledRate)};
 }
 
-// Whether the speed-ups of both runs have the same baseline. A speed-up is the serial time over the run's time, so the
-// baseline is the serial time for a unit of work. Requires that `after` has done work.
+// Whether the speed-ups of both runs assume the same serial time for a unit of work. A speed-up is the serial time over
+// the run's time. Requires that `after` has done work.
 bool have_comparable_speed_ups(const Probe& before, const Probe& after) {
   if (!before.speed_up || !after.speed_up) return false;
   const bool did_work_before = before.work > 0;
-  // Without work the baseline is unknown. Accept only a speed-up of 0, which is 0 against any baseline.
+  // Without work, that time is unknown. Accept only a speed-up of 0, because it does not depend on that time.
   if (!did_work_before) return *before.speed_up <= 0;
   const auto serial_time_per_work = [](const Probe& run) { return *run.speed_up * run.time_s / run.work; };
   const double ratio = serial_time_per_work(after) / serial_time_per_work(before);
@@ -180,9 +180,9 @@ double kept_share(std::span<const Probe> described, std::span<const Probe> other
 }
 
 bool loses_work(std::span<const ProbePair> pairs) {
-  // Compare the mean rated work, which is the useful work less the part whose ratings came too late. If all runs reach
-  // a target, compare only the rated share, because the time to the target already reflects the amount of work.
+  // Work is *rated* unless its ratings came too late. Compare the mean amount of rated work.
   const bool all_reach_target = paired_mean(pairs, &Probe::time_to_target_s).has_value();
+  // A time to a target already reflects the amount of work, so compare only the rated share in that case.
   const auto rated_figure = all_reach_target ? &Probe::rated_share : &Probe::rated_work;
   const BeforeAndAfter rated = *paired_mean(pairs, rated_figure);
   const bool falls_short = shortfall_of(rated.after, rated.before) > kToleratedShortfall;
@@ -190,7 +190,7 @@ bool loses_work(std::span<const ProbePair> pairs) {
   const bool is_excused = rated.before <= 0 && paired_mean(pairs, &Probe::work)->after > 0;
   if (falls_short && !is_excused) return true;
 
-  // Look for a seed whose useful share is far below both the mean with the change, and its share without the change.
+  // Look for an outlier: a changed run whose useful share is far below both the mean and that of its unchanged run.
   const double mean_useful_share = paired_mean(pairs, &Probe::useful_share)->after;
   const auto is_outlier = [&](const ProbePair& pair) {
     const auto& [before, after] = pair;
@@ -201,11 +201,12 @@ bool loses_work(std::span<const ProbePair> pairs) {
 }
 
 bool learns_less(std::span<const ProbePair> pairs) {
-  // A model may lose one point of accuracy or AUC, or its error may grow by 1 %. The rest allows for rounding.
+  // A model may lose one point of accuracy or AUC, or its error may grow by 1 %. The 1e-9 allows for rounding.
   constexpr double kSameQuality = 0.01 + 1e-9;
   using enum experiment::Measure;
   const Probe& first_run = pairs.front().first;
-  const bool has_quality = first_run.measure != time && first_run.quality.has_value();
+  const bool is_judged_by_time = first_run.measure == time;
+  const bool has_quality = !is_judged_by_time && first_run.quality.has_value();
   if (!has_quality) return false;
   // A model is good enough if it reaches the target under every seed.
   const auto reaches_target = [](const ProbePair& pair) { return pair.second.time_to_target_s.has_value(); };
@@ -219,8 +220,8 @@ bool learns_less(std::span<const ProbePair> pairs) {
 }
 
 std::pair<AdviceAim, Constraint> best_aim(std::span<const ProbePair> pairs) {
-  // The change must reach a missed target under at least this share of the seeds.
-  constexpr double kMinRescued = 0.1;
+  // The aim `target` needs this share of seeds under which only the changed network reaches the target.
+  constexpr double kMinShareOfSeeds = 0.1;
 
   // Measure under each seed by how much the change achieves each aim.
   std::vector<double> target_margins;
@@ -234,7 +235,7 @@ std::pair<AdviceAim, Constraint> best_aim(std::span<const ProbePair> pairs) {
       speed_margins.push_back(std::log(gain / kLeastGain));  // kLeastGain is the factor that is worth an advice.
     }
     const bool reaches_missed_target = after.time_to_target_s && !before.time_to_target_s;
-    target_margins.push_back((reaches_missed_target ? 1 : 0) - kMinRescued);
+    target_margins.push_back((reaches_missed_target ? 1 : 0) - kMinShareOfSeeds);
     lost_work_margins.push_back(margin_of_saved_work(before, after));
   }
 
@@ -285,6 +286,7 @@ void add_first_seed(const ProbePair& first, Remedy& remedy) {
 // Short runs can overrate a change: a faster network ends its rounds sooner, so it meets fewer of the outages that
 // build up over time.
 bool lasts_in_longer_runs(const LongRun& before, const LongRun& after, Remedy& remedy) {
+  // revised() lowers a ruling if the longer runs fail, break a condition or are missing.
   const bool holds_in_longer_runs = after.revised(Ruling::confirmed) == Ruling::confirmed;
   if (!holds_in_longer_runs) return false;
   // Note the figures in which the short runs mislead.
@@ -293,8 +295,8 @@ bool lasts_in_longer_runs(const LongRun& before, const LongRun& after, Remedy& r
   // Accept the change if it has no gain to revise, or if the unchanged network stalls in longer runs.
   if (!remedy.factor || before.throughput_factor() <= 0) return true;
 
-  // Compute the drift, which is the factor by which longer runs change the gain. A throughput factor is the throughput
-  // of the longer runs over that of the short ones. It is already tested against chance, so only its size matters here.
+  // A throughput factor is the throughput of the longer runs over that of the short ones, or 1 if chance explains the
+  // difference. So `drift` is the factor by which longer runs change the gain.
   const double drift = after.throughput_factor() / before.throughput_factor();
   if (std::abs(drift - 1) <= kNotableDrift) return true;
   // Use only the direction of a drift that was measured in a miniature, a small stand-in for the real network.

@@ -102,15 +102,16 @@ class DesignSource final : public CandidateSource {
     // Accept any design if a rare fault or a time limit may have caused the failure. The seeds of the study say nothing
     // about these.
     const bool has_chance_faults = on_study_seeds.runs.front().unobserved_faults.has_value();
-    const bool has_tested_time_limit = !failed.slower.runs.empty();
+    const bool has_tested_time_limit = !failed.slower.runs.empty();  // Only that test uses slower hardware.
     if (has_chance_faults || has_tested_time_limit) return true;
 
-    // Demand more slack than the failed design had in the study, in each constraint that its check has left in doubt.
+    // Go through the constraints that the check has left in doubt. In each, `next` must have more slack than the failed
+    // design had under the same seeds of the study.
     for (std::size_t i = 0; i < on_study_seeds.constraints.size(); ++i) {
       const Constraint& in_check = on_new_seeds.constraints[i];
       const Constraint& in_study = on_study_seeds.constraints[i];
       const bool is_in_doubt = in_check.ruling() != Ruling::confirmed && in_check.varies();
-      // A slack that is equal under several seeds says nothing about the runs that differ.
+      // If several seeds of the study all gave the same margin, they met no bad run, so their slack proves nothing.
       const bool is_slack_informative = in_study.varies() || on_study_seeds.runs.size() == 1;
       const bool has_no_more_slack = next.constraints[i].slack <= in_study.slack;
       if (is_in_doubt && is_slack_informative && has_no_more_slack) return false;
@@ -126,14 +127,16 @@ class DesignSource final : public CandidateSource {
     if (lacks_runs_ || has_had_check) return false;
     if (!standing_of(goal_, design).meets()) return false;
     if (!design.has_all_seeds) {
-      // Run the seeds of the study after the first, which end where the judge's `seeds_` begin. Then try again.
-      const SeedRange other_seeds{.first = 1, .count = seeds_.first - 1};
+      // The design has run only under the first seed. Run the other seeds of the study, and then try again.
+      const std::uint64_t study_seed_count = seeds_.first;  // The judge's seeds follow those of the study.
+      const SeedRange other_seeds{.first = 1, .count = study_seed_count - 1};
       design.has_all_seeds = tools_.fill(index, design, other_seeds, Hardware::as_described);
       lacks_runs_ = !design.has_all_seeds;
       return try_as_candidate(index);
     }
     const Sample sample = sample_of(goal_, design);
-    const bool must_be_safer = !result_.checks.empty() && !tools_.old_rules;
+    const bool is_fallback = !result_.checks.empty();
+    const bool must_be_safer = is_fallback && !tools_.old_rules;  // Old releases did not demand it.
     if (must_be_safer && !may_be_safer(sample)) return false;
     judge_.learn_misses(sample);
     result_.checks.push_back({.index = index});  // The last check is that of the present candidate.

@@ -67,10 +67,11 @@ void judge_attempt(const Goal& goal, PlanAttempt& attempt) {
       attempt.further_means.push_back(figure);
       continue;
     }
-    if (requirement.holds(*figure)) continue;
+    if (requirement.holds(*figure)) continue;  // Every run of a plan has the figures of the implied requirements.
     // An implied requirement demands either useful work, or that the runs reach their "stop_when".
     if (requirement.work) {
-      attempt.loses_too_much = attempt.mean.has_value();  // An attempt without a result fails for that reason instead.
+      // Blame the lost work only if the attempt has a result at all.
+      attempt.loses_too_much = attempt.mean.has_value();
     } else {
       attempt.misses_stop = true;
     }

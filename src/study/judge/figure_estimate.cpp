@@ -17,8 +17,8 @@ std::map<std::uint64_t, std::vector<Observation>> by_setting(std::span<const Obs
 // Returns the share by which the jackknife enlarges the deviation of a run from the pooled rate.
 // \param weight the run's time over the mean time. \param relative_value its rate over the pooled rate.
 double jackknife_excess(double weight, double relative_value, double runs) {
-  // The leverage is the run's time or its work, relative to the mean run. Take the smaller one, because the estimate
-  // is a plain mean, of the rate or of its inverse, if all runs have the same time or the same work.
+  // The leverage is the smaller of the run's relative time (weight) and its relative work (weight · relative_value).
+  // It thus stays at most 1 if all runs have the same time or the same work, where no run dominates the estimate.
   const double leverage = weight * std::min(1.0, relative_value);
   const bool needs_correction = leverage > 1 && leverage < runs;  // At `runs`, the other runs have no weight at all.
   if (!needs_correction) return 0;
@@ -36,8 +36,8 @@ std::optional<statistics::Interval> interval_of_sample(const Estimator& estimato
   if (!interval) return interval;  // A single seed has no interval.
   if (!is_rate && !is_loss) return interval;
 
-  // Move the upper end to mean · exp(half width / mean), which is that of the interval of log(mean) by the delta
-  // method. A rate gets the matching lower end too.
+  // Use the interval of log(mean) by the delta method, which is mean · exp(± half width / mean). A rate takes both of
+  // its ends, and a loss only the upper one.
   const double mean = statistics::mean(sample);
   if (mean > 0) {
     // Take the half width from an interval that the range has not clipped. It exists, since the clipped one does.
@@ -78,8 +78,8 @@ bool is_above_in_all_runs(const FigureEstimate& more, const FigureEstimate& less
   return has_enough_seeds && gap > kLeastDifference * std::abs(lowest_of_more);
 }
 
-// Whether a single run lies beyond the 95 % prediction interval of several runs, on a logarithmic scale. The spread of
-// the single run is unknown, so it must lie beyond it by a factor of two.
+// Whether a single run lies outside the 95 % prediction interval of several runs, on a logarithmic scale. It must miss
+// the interval by a factor of two, because its own spread is unknown.
 bool is_far_outside(const FigureEstimate& single, const FigureEstimate& several) {
   constexpr std::size_t kMinRuns = 3;
   std::vector<double> log_ratios;
@@ -228,6 +228,7 @@ bool is_clearly_more(const FigureEstimate& more, const FigureEstimate& less) {
   // A single pair has no interval. It decides only without random draws, or if one run lies far from the other sample.
   if (differences.size() == 1) {
     const bool is_deterministic = !more.has_random_draws && !less.has_random_draws;
+    // Either estimate may be the single run. is_far_outside() rejects the order in which `several` has too few runs.
     return is_deterministic || is_far_outside(more, less) || is_far_outside(less, more);
   }
   if (is_clearly_positive(differences)) return true;

@@ -121,8 +121,8 @@ double Requirement::distance(double value) const {
   if (gap == 0) return 0;
   const bool has_same_sign = (value > 0 && limit > 0) || (value < 0 && limit < 0);
   if (has_same_sign) return gap / std::max(std::abs(value), std::abs(limit));
-  // The signs differ or one number is 0, so the share above would be no use in ranking. Map the gap from (0, ∞) to
-  // (1, 2) instead.
+  // The signs differ or one number is 0. Return a number between 1 and 2 that grows with the gap, so that such values
+  // still have an order, and rank behind all values with the sign of the limit.
   return 2 - 1 / (1 + gap);
 }
 
@@ -160,7 +160,7 @@ void add_implied_requirements(Goal& goal, const Variation& variation) {
   const bool mentions_stop = std::ranges::count(figures, kStopFigure, &JudgedFigure::path) > 0;
   if (variation.has_stop && !mentions_stop) {
     goal.requirements.push_back(implied_stop_requirement(goal.layout));
-    figures.push_back({.path = kStopFigure});  // The measures below depend on this figure too.
+    figures.push_back({.path = kStopFigure});  // With it, a total needs no implied measure of the work.
   }
 
   // Require enough useful work, by each measure that applies.
@@ -279,6 +279,7 @@ Sample sample_of(const Goal& goal, const Design& design) {
     if (requirement.is_implied) {
       // Judge an implied requirement only by its mean.
       const double mean = figure_of_requirement(*criteria, i);
+      // Without margins, a slack only has to grow with the safety, so the limit need not be subtracted.
       const double slack = requirement.is_upper_limit() ? -mean : mean;
       sample.constraints[i] = Constraint{.holds = requirement.holds(mean), .slack = slack};
     } else {

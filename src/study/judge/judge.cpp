@@ -62,7 +62,7 @@ Constraint Constraint::of(const config::Condition& condition, std::span<const Ob
   const double mean = pooled_value(kind, runs);
   Constraint constraint{.holds = condition.holds(mean), .slack = margin_of_value(mean)};
   if (!std::isfinite(mean)) return constraint;
-  // Give each run a margin. The linearised values have the pooled mean, even if the runs of a rate differ in weight.
+  // Give each run a margin. Use the linearised values, because their plain average is `mean`, even for a rate.
   for (const double value : linearised(kind, runs)) constraint.margins.push_back(margin_of_value(value));
   return constraint;
 }
@@ -80,8 +80,7 @@ bool Constraint::varies() const {
 bool Constraint::may_hold() const {
   if (holds) return true;
   if (!varies()) return false;
-  // Demand a seed with some slack. Without one, as with a limit of no loss at all, further seeds cannot make up for a
-  // miss.
+  // Only a positive margin can make up for a negative one. A limit such as "no loss at all" never gives one.
   const bool has_seed_with_slack = std::ranges::max(margins) > 0;
   return has_seed_with_slack && statistics::student_interval(margins)->high > 0;
 }
@@ -134,13 +133,18 @@ void Judge::learn_misses(const Sample& sample) {
     if (do_all_runs_hold || do_all_runs_fail) continue;
     spreads_[i].worst_miss = std::min(*worst, spreads_[i].worst_miss.value_or(0));
 
-    // For a candidate at a boundary, attribute the miss to a fault if every random fault has struck its run.
+    // A miss can stand in for faults that the new seeds have not shown. That works only for a candidate at a boundary,
+    // because only its test adds the worst miss as a further run.
+    if (!rules_.is_at_boundary) continue;
+    // Any of the random faults may be the unseen one, so all of them must have struck the miss.
     const RunFacts& worst_run = sample.runs[static_cast<std::size_t>(worst - margins.begin())];
-    const bool is_struck_by_all_faults = worst_run.unobserved_faults == 0U;  // false if the config has none
-    if (!rules_.is_at_boundary || !is_struck_by_all_faults) continue;
+    const bool has_random_faults = worst_run.unobserved_faults.has_value();
+    const bool is_struck_by_all_faults = has_random_faults && *worst_run.unobserved_faults == 0;
+    if (!is_struck_by_all_faults) continue;
     has_miss_by_fault_ = true;
-    // Replace even a worse miss of an earlier candidate, because the cost of a fault depends on the time limit.
-    if (rules_.tests_margin) spreads_[i].worst_miss = *worst;
+    // The cost of a fault depends on the time limit, so this miss replaces even a worse one of an earlier candidate.
+    const bool tests_time_limit = rules_.tests_margin;
+    if (tests_time_limit) spreads_[i].worst_miss = *worst;
   }
 }
 
@@ -166,7 +170,7 @@ bool Judge::decide(CandidateSource& source, SeedRange seeds) {
       seeds.count = std::min(2 * seeds.count, rules_.max_seeds);
       continue;
     }
-    // Accept the candidate from the ruling `rare_fault` upwards. A safer one would not remove the doubts that are left.
+    // Accept `rare_fault`, `same_draws` and `confirmed`. A safer candidate would not remove the doubts that are left.
     if (ruling >= Ruling::rare_fault) return true;
 
     const bool has_safer_candidate = source.fall_back();
@@ -187,14 +191,15 @@ Ruling Judge::test(CandidateSource& source, SeedRange seeds) {
   // Run the candidate on the config's hardware. If it sets a time limit, run it on slower hardware too, and keep that
   // sample instead.
   const std::optional<Sample> described = source.measure(seeds, Hardware::as_described);
-  const std::optional<Sample> tested = rules_.tests_margin ? source.measure(seeds, Hardware::slower) : described;
+  const bool tests_time_limit = rules_.tests_margin;
+  const std::optional<Sample> tested = tests_time_limit ? source.measure(seeds, Hardware::slower) : described;
   if (!tested || !described) return Ruling::untested;
   sample_ = *tested;
 
   // If the slower hardware leaves a doubt, find out whether the time limits are its cause.
   const bool is_refuted = ruling_on(*described) == Ruling::refuted;
-  const bool is_margin_in_doubt = rules_.tests_margin && !is_refuted && ruling_on(sample_) != Ruling::confirmed;
-  if (is_margin_in_doubt) {
+  const bool is_time_limit_in_doubt = tests_time_limit && !is_refuted && ruling_on(sample_) != Ruling::confirmed;
+  if (is_time_limit_in_doubt) {
     const std::optional<Sample> with_long_limits = source.measure(seeds, Hardware::slower_with_long_limits);
     if (!with_long_limits) return Ruling::untested;
     excuse_slower_hardware(sample_, *with_long_limits, *described);
@@ -224,23 +229,26 @@ Ruling Judge::ruling_on_evidence() const {
       ruling = std::min(ruling, ruling_with_bad_run(sample_.constraints[i], spreads_[i]));
   }
 
-  // Demand more seeds if a fault has not struck the first ones, and no known miss shows its cost. Pass fewer than
-  // kSeedsWithoutLoss runs, because may_hide_rare_fault() would call the fault negligible from that number on.
+  // Look for a fault that has struck none of the first runs. may_hide_rare_fault() always answers false for
+  // kSeedsWithoutLoss runs or more, so give it fewer.
   const std::size_t first_seeds = std::min<std::size_t>(seeds, kSeedsWithoutLoss - 1);
   const std::span<const RunFacts> first_runs = std::span{sample_.runs}.first(first_seeds);
+  // Such a fault raises the required number of seeds, unless a known miss shows its cost.
   evidence.has_unobserved_fault = !has_miss_by_fault_ && may_hide_rare_fault(first_runs);
   if (seeds < fewest_new_seeds(rules_, evidence)) ruling = std::min(ruling, Ruling::rare_fault);
   return ruling;
 }
 
 Ruling Judge::ruling_with_bad_run(const Constraint& constraint, const Spread& spread) const {
-  // Expect a bad run under random faults, or if the figure varies by seed. Ignore the variation in the test of a time
-  // limit, because the slower hardware has already provoked the late updates that a bad run would have.
-  const bool may_have_bad_run = rules_.has_rare_faults || (spread.varies && !rules_.tests_margin);
+  // Expect a bad run under random faults, or if the figure varies by seed. Runs on slower hardware already show the
+  // late updates that such variation can cause.
+  const bool ran_on_slower_hardware = rules_.tests_margin;
+  const bool may_have_bad_run = rules_.has_rare_faults || (spread.varies && !ran_on_slower_hardware);
   if (!may_have_bad_run || constraint.margins.empty()) return Ruling::confirmed;
 
   // Add the worst known miss as one more run, because an interval reflects only the losses that its seeds have seen.
   // For seeds without any loss, this is close to the rule of three (Hanley and Lippman-Hand 1983).
+  // It needs a positive margin, because otherwise no number of seeds could make up for the miss.
   const bool can_add_miss = spread.worst_miss && std::ranges::max(constraint.margins) > 0;
   if (can_add_miss) {
     std::vector<double> margins = constraint.margins;
@@ -271,21 +279,20 @@ bool Judge::is_hopeless(const Constraint& constraint) const {
   const std::vector<double>& margins = constraint.margins;
   if (margins.size() < kMaxNewSeeds || constraint.ruling() != Ruling::by_chance) return false;
 
-  // Count the good runs in two ways, and take the larger count: those with the best margin, or those that some fault
-  // has not struck.
-  const auto is_spared_by_fault = [](const RunFacts& run) { return run.unobserved_faults > 0U; };
+  // A run counts as good if it ties for the best margin, or if a fault has spared it. Use the larger of the two counts.
+  const auto is_spared_by_fault = [](const RunFacts& run) { return run.unobserved_faults.value_or(0) != 0; };
   const auto runs_with_best_margin = std::ranges::count(margins, std::ranges::max(margins));
   const auto spared_runs = std::ranges::count_if(sample_.runs, is_spared_by_fault);
   const auto good_runs = std::max(runs_with_best_margin, spared_runs);
   const bool are_most_runs_good = 2 * good_runs > std::ssize(margins);
   if (!are_most_runs_good) return true;
 
-  // Predict the error of the mean with the whole budget. It shrinks with the square root of the number of seeds.
+  // Predict the half width of the interval with the whole budget. It shrinks with the square root of the seeds.
   const double share_of_budget = static_cast<double>(margins.size()) / static_cast<double>(rules_.max_seeds);
-  // `slack` is the mean margin, so the interval stays across the limit while the error is at least as large.
-  const double error = constraint.slack - statistics::student_interval(margins)->low;
-  const double error_with_whole_budget = error * std::sqrt(share_of_budget);
-  return error_with_whole_budget >= constraint.slack;
+  const double mean_margin = constraint.slack;
+  const double half_width = mean_margin - statistics::student_interval(margins)->low;
+  const double half_width_with_whole_budget = half_width * std::sqrt(share_of_budget);
+  return half_width_with_whole_budget >= mean_margin;  // The interval would still reach the limit.
 }
 
 }  // namespace stakemine::study

@@ -145,7 +145,7 @@ class Judge {
   JudgeRules rules_;
   Sample sample_;                   // of the latest test
   std::vector<Spread> spreads_;     // [constraints]
-  bool has_miss_by_fault_ = false;  // whether a miss was a run that every random fault had struck
+  bool has_miss_by_fault_ = false;  // whether every random fault had struck a miss, which thus shows their cost
 };
 
 }  // namespace stakemine::study
