@@ -19,8 +19,8 @@ class ValueSource final : public CandidateSource {
     learn_from_search(plan.goal);
     const bool varies_by_seed = std::ranges::any_of(sample(answer()).constraints, &Constraint::varies);
     if (varies_by_seed) rules_.is_stochastic = true;
-    // Take as many new seeds as the search has used. If the seed does not matter, the first one suffices.
-    SeedRange seeds;
+    // Take as many new seeds as the search has used. If the seed does not matter, reuse the search's first seed.
+    SeedRange seeds{.first = 0, .count = 1};
     if (rules_.is_stochastic) seeds = {.first = plan.seeds, .count = plan.seeds};
 
     const bool is_complete = ask_judge(seeds);
@@ -84,7 +84,9 @@ class ValueSource final : public CandidateSource {
     const Test* const best = best_tested(tests_);
     if (best == nullptr) return;  // Each value has failed its test, or lacks runs.
     const bool is_other_value = best != &tests_.front();
-    const bool has_passed = best->ruling >= Ruling::same_draws;  // The only better ruling is `confirmed`.
+    // Offer it as a safer value if it has passed its test, and otherwise as an unconfirmed one. With `same_draws` it
+    // has passed too, although a rule of the user may have ignored the seeds.
+    const bool has_passed = best->ruling == Ruling::confirmed || best->ruling == Ruling::same_draws;
     if (is_other_value && has_passed) {
       result_->safer = best->judged();
     } else {
@@ -92,6 +94,7 @@ class ValueSource final : public CandidateSource {
     }
     result_->lacks_seeds = best->ruling == Ruling::rare_fault;
     result_->advised_ruling = best->ruling;
+    // The advice shows the runs on the described hardware, whereas judged() prefers those on slower hardware.
     if (is_other_value) result_->advised = best->described.value_or(best->judged());
   }
 
@@ -152,6 +155,7 @@ class ValueSource final : public CandidateSource {
       const PlanAttempt& further = rejected[i];
       const std::vector<config::Value> middle = tools_.between(nearer, further);
       if (middle.empty()) continue;
+      // Put it below the present value on the stack, so that it is next when fall_back() drops that one.
       tools_.values.insert(tools_.values.begin(), middle.front());
       // Let the judge estimate the cost of an unlucky run (a miss) from the new value's neighbour. That cost depends on
       // the value: a lost message delays a round by the whole deadline.

@@ -43,9 +43,10 @@ std::vector<double> gaps_between(const Racer& rival, const Racer& leader, const 
 bool may_overtake(const Racer& rival, const Racer& leader, const Scorer& scorer) {
   const std::vector<double> gaps = gaps_between(rival, leader, scorer);
   const std::optional<statistics::Interval> gap = statistics::student_interval(gaps);
-  // One seed gives no interval. The rival then stays unless it is slower by the large factor kGainOfFurtherLine.
-  if (!gap) return gaps.front() < std::log(kGainOfFurtherLine);
-  // The rival stays if its interval allows a lead that is worth two changed settings.
+  // One seed gives no interval. The rival then stays unless it is much slower.
+  constexpr double kFactorOfMuchSlower = kGainOfFurtherLine;
+  if (!gap) return gaps.front() < std::log(kFactorOfMuchSlower);
+  // The rival stays if its interval allows a lead that is as large as the penalty for two changed settings.
   const double required_lead = 2 * std::log(kGainPerChange);
   return gap->low < -required_lead;
 }
@@ -91,7 +92,7 @@ bool has_observed_faults(std::span<const Probe> runs) {
 }
 
 bool has_lost_screening(const Entrant& rival, const Entrant& favourite, const Scorer& scorer) {
-  // The favourite was lucky in the search by the factor by which it is slower under new seeds.
+  // Measure the favourite's luck in the search: its time under new seeds, divided by its time there.
   const double time_in_race = scorer.effective_time(favourite.run(favourite.seeds_of_lap));
   const double luck = std::max(1.0, time_in_race / scorer.effective_time(favourite.screened));
   const std::vector<double> gaps = gaps_between({&rival, rival.screened}, {&favourite, favourite.screened}, scorer);

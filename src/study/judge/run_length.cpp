@@ -43,7 +43,7 @@ struct OutageHorizon {
       const double down_s = exponential->down_s;
       settles_s = std::max(settles_s, kTimeConstants * up_s * down_s / (up_s + down_s));
     } else if (const auto* const weibull = process.options_as<network::WeibullOutages::Options>()) {
-      // Times that are not exponential need whole cycles to settle.
+      // That formula holds only for exponential times. Take a whole cycle of up and down as the time constant.
       const double cycle_s = weibull->up_s + weibull->down_s;
       settles_s = std::max(settles_s, kTimeConstants * cycle_s);
     } else if (const auto* const file = process.options_as<network::TraceOutages::Options>()) {
@@ -77,8 +77,8 @@ double assignments_made(const experiment::ExperimentConfig& config, const experi
   return std::max(results, min_per_round * static_cast<double>(result.summary.rounds));
 }
 
-// Returns the rounds that an asynchronous run needs to outlast its warm-up: as many as it takes to get
-// kTurnsOnSharedLink updates from each miner. Returns 0 if the run is synchronous, or has no notable warm-up.
+// Returns the rounds that an asynchronous run needs to outlast its warm-up; 0 for a run that is synchronous or has no
+// notable warm-up. All miners begin together, and need kTurnsOnSharedLink updates each to drift apart.
 double rounds_for_asynchronous_warm_up(const experiment::ExperimentConfig& config, const experiment::RunResult& result,
                                        const RunLength& run) {
   const bool has_warm_up = config.protocol.is_asynchronous() && is_decided_by_start(result);
@@ -118,6 +118,7 @@ std::optional<LongerLength> longer_length(const experiment::ExperimentConfig& co
   const double wanted_time_s = wanted_rounds * run.time_s / run.rounds;
   const bool stops_at_horizon = outages.trace_ends_s.has_value() || horizon_s > wanted_time_s;
 
+  // A run that stops at the horizon gets all allowed rounds, because they are only an upper limit.
   const double rounds = stops_at_horizon ? allowed_rounds : std::min(wanted_rounds, allowed_rounds);
   const bool is_too_short = rounds < kMinTimesAsLong * run.rounds;
   const bool may_miss_horizon = stops_at_horizon || is_capped;
@@ -134,10 +135,10 @@ LongerLength within_budget(LongerLength length, const RunLength& run, double max
 
   const bool is_too_short = allowed_rounds < kMinTimesAsLong * run.rounds;
   length.rounds = is_too_short ? 0 : allowed_rounds;
-  // Mark the run as capped. The exception is a run that stops at its horizon and still has the usual rounds, because
-  // its rounds were only an upper limit.
-  const bool lacks_usual_rounds = allowed_rounds < kTimesAsLong * run.rounds;
-  if (!length.stops_at_horizon || lacks_usual_rounds) length.is_capped = true;
+  // The rounds of a run that stops at its horizon are only an upper limit. Lowering that limit does not count as a cap
+  // while it leaves kTimesAsLong times the short run's rounds.
+  const bool is_below_min_limit = allowed_rounds < kTimesAsLong * run.rounds;
+  if (!length.stops_at_horizon || is_below_min_limit) length.is_capped = true;
   return length;
 }
 

@@ -24,7 +24,7 @@ double Scorer::wanted_share(const Probe& run) const {
   const double arrived_share = 1 - run.missing_share();
   // If only the quorum drops work, the user wants just the share that has arrived.
   if (!loses_otherwise_) return std::max(arrived_share, 0.0);
-  // Otherwise the user wants at least the quorum, as a share.
+  // A deadline or a fault may drop more. The user then wants at least the quorum; a count is converted to a share.
   const bool is_count = quorum_ > 1;
   if (!is_count) return std::max(arrived_share, quorum_);
   const double participants = std::max(quorum_, run.participants.value_or(0));
@@ -58,11 +58,11 @@ double Scorer::effective_time(std::span<const Probe> runs) const {
 
 double Scorer::max_gain(std::span<const Probe> runs) const {
   if (std::isinf(effective_time(runs))) return INFINITY;
-  // Lost updates may cost any number of further rounds to a target.
+  // With a target, the gain from avoiding lost work (`loss`) is unknown, because it may cost any number of rounds.
   if (has_target_ && mean_of_runs(runs, &Probe::loss) > 0) return INFINITY;
-  const double efficiency = std::ranges::min(runs, {}, &Probe::parallel_efficiency).parallel_efficiency.value_or(0);
+  const double min_efficiency = std::ranges::min(runs, {}, &Probe::parallel_efficiency).parallel_efficiency.value_or(0);
   // At best, the same machines lose no work, miss no rating, and have a parallel efficiency of 1.
-  if (efficiency > 0) return weight_of_loss(runs) / mean_of_runs(runs, &Probe::rated_share) / efficiency;
+  if (min_efficiency > 0) return weight_of_loss(runs) / mean_of_runs(runs, &Probe::rated_share) / min_efficiency;
   return INFINITY;  // The efficiency of some run is unknown.
 }
 

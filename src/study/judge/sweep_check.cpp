@@ -73,7 +73,7 @@ std::vector<TrialRecord> repeated_trials(const Sweep& sweep, std::span<const Tri
       repeated.push_back(record);
       repeated.back().trial = index;
     } else if (sweep.sweep_config().has_goal()) {
-      // Append a trial for the run of a later pass.
+      // Only the check of a goal can need more seeds than one pass has. Append a trial for such a run.
       Trial later = trials[index];
       later.repetition += passes_after_first * sweep.sweep_config().repetitions;
       later.seed += passes_after_first * shift;

@@ -58,8 +58,9 @@ class CellRepeater {
       // Scale a positive value by its drift. Any other value cannot be scaled, so take that of the longer runs.
       long_sum += value > 0 ? value * drift.factor() : drift.long_value;
     }
-    // Scale the option's estimate by the drift. Without a positive figure to scale, add the mean of the longer runs.
+    // The option's estimate covers all its settings. Scale it by the drift of the repeated ones.
     if (short_sum > 0) return option.estimate.value * long_sum / short_sum;
+    // A figure of 0, such as no loss, cannot be scaled. Its drift is the mean of the longer runs, so add that.
     return option.estimate.value + long_sum / static_cast<double>(repeated.size());
   }
 

@@ -28,6 +28,7 @@ SweepOption candidate_in(const SweepTrials& judged, std::uint64_t option, std::s
   std::vector<Observation> values;
   for (const std::uint64_t setting : settings) {
     const std::uint64_t cell = setting + option;
+    // Cells that differ only in their seeds are one network. The estimate pools the runs of each network separately.
     const std::uint64_t network = network_of_cell(sweep, cell);
     for (std::uint64_t repetition = 0; repetition < judged.repetitions(); ++repetition) {
       const SweepTrials::Trial& trial = judged.trial(cell, repetition);
@@ -61,6 +62,11 @@ std::pair<double, double> defect_shares_of(const SweepOption& option) {
   const double failed_share = static_cast<double>(option.failures.failed) / runs;
   const double missing_share = static_cast<double>(option.missing) / runs;
   return {failed_share, missing_share};
+}
+
+// Whether an option has clearly lost against the best one, by its figure or by its failures.
+bool has_lost_to_best(const SweepOption& option) {
+  return option.place == RankPlace::worse || option.place == RankPlace::set_aside;
 }
 
 // Orders the options in these settings, first by their defects (failed or missing runs) and then by their figure, and
@@ -98,7 +104,7 @@ std::vector<std::string> exceptions_of(const SweepTrials& judged, const SweepRan
   for (const std::uint64_t setting : ranking.settings) {
     const std::vector<SweepOption> ranked_here = ranked_options(judged, options, {&setting, 1});
     const auto overall_best = std::ranges::find(ranked_here, ranking.best().cell, &SweepOption::cell);
-    const bool is_beaten = overall_best != ranked_here.end() && overall_best->place >= RankPlace::worse;
+    const bool is_beaten = overall_best != ranked_here.end() && has_lost_to_best(*overall_best);
     if (!is_beaten) continue;
     const SweepOption& best_here = ranked_here.front();
     if (best_here.failures.failed > 0) continue;
@@ -152,9 +158,9 @@ RankPlace rank_beside(const SweepOption& best, const SweepOption& other) {
 }
 
 std::vector<const SweepOption*> SweepRanking::to_confirm() const {
-  const auto is_rejected = [](const SweepOption& option) { return option.place >= RankPlace::worse; };
-  const auto first_rejected = std::ranges::find_if(ranked, is_rejected);
+  const auto first_rejected = std::ranges::find_if(ranked, has_lost_to_best);
   if (first_rejected == ranked.end()) return {};
+  // An option that was set aside has lost by its failures, so there is no lead in the figure to confirm.
   if (first_rejected->place == RankPlace::set_aside) return {&best()};
   return {&best(), &*first_rejected};
 }
@@ -185,6 +191,7 @@ std::optional<SweepRanking> rank_options(const SweepTrials& judged) {
   const FailedRuns& failures_of_best = ranking.best().failures;
   const bool best_always_fails = failures_of_best.failed == failures_of_best.runs;
   if (best_always_fails) return std::nullopt;
+  // List no exceptions if an axis sets the seed, since an option may then win a single setting by chance.
   if (!varies_seed) ranking.exceptions = exceptions_of(judged, ranking, options);
   return ranking;
 }
@@ -192,6 +199,7 @@ std::optional<SweepRanking> rank_options(const SweepTrials& judged) {
 RankingCheck check_ranking(const SweepTrials& judged, const SweepRanking& ranking, const SweepTrials& fresh) {
   using Reason = RankingCheck::Reason;
   const std::vector<const SweepOption*> tested = ranking.to_confirm();
+  // Leave the ranking untested if the new trials are judged by another figure, which depends on their results.
   const bool has_other_figure = fresh.path() != judged.path();
   if (tested.empty() || has_other_figure) return {};
 

@@ -42,8 +42,8 @@ bool changes_size_of_job(const Sweep& sweep, const config::AxisPoint& point) {
   const bool sets_number_of_shards = sets_any({"shards", "shards_per_miner"});
   const bool sets_length_of_shards = sets_any({"shard_time", "shard_work"});
   if (!sets_number_of_shards) return sets_length_of_shards || sets_any({"shard_size"});
-  // More shards make a larger job, unless they only divide it. The shards of "timing" divide its batch, and so does an
-  // axis that changes both the number of shards and their length.
+  // More shards make a larger job, with two exceptions. The task "timing" cuts a fixed batch into its shards. And an
+  // axis that also sets the length of the shards is taken to cut the same job differently.
   const bool only_divides_job = has_timing_task_as_base(sweep) || sets_length_of_shards;
   return !only_divides_job;
 }
@@ -60,7 +60,7 @@ bool can_be_averaged(std::optional<double> value, experiment::Outcome outcome, c
 ProblemSize problem_size_of_sweep(const Sweep& sweep, std::span<const TrialRecord> records) {
   std::vector<config::Axis> choices;
   for (const std::size_t axis : choice_axes(sweep)) choices.push_back(sweep.axes()[axis]);
-  // Further miners are only spares if the quorum is a count.
+  // If the quorum is a count, a round needs the same number of results, so further miners are only spares.
   const bool adds_spares = adds_only_miners(varied_paths(sweep.axes())) &&
                            std::ranges::any_of(records, has_counted_quorum, &TrialRecord::figures);
   // If no axis is a choice, all cells are compared. Their jobs may differ in size, unless they only add spares.
@@ -128,8 +128,8 @@ bool SweepTrials::read_records() {
     trial.is_failed = misses_stop;
     has_judgement = true;
 
-    // Test whether a guess does well in this run. The run must be judged by its AUC, and the metric must reward a
-    // guess: it is the accuracy, or it refers to a target accuracy that a guess reaches.
+    // Test whether a constant answer (a guess) does well in this run. The run itself must be judged by its AUC. The
+    // metric must be the accuracy, or the time or bytes to a target accuracy that a guess reaches.
     const bool is_judged_by_auc = trial.judgement.measure == experiment::Measure::auc;
     const bool guess_reaches_target = needs_target() && target <= trial.judgement.guess_accuracy;
     const bool rewards_guess = path_ == "test_accuracy" || guess_reaches_target;
@@ -163,14 +163,16 @@ void SweepTrials::use_flop_if_shards_differ() {
 }
 
 void SweepTrials::fail_cells_that_skip_work() {
+  // Compare the share of the work that was rated in time, if a cell could gain by not waiting for its ratings.
   std::vector<JudgedFigure> figures{{path_}};
   const bool compares_ratings =
       gains_from_missed_ratings(figures) && std::ranges::any_of(records_, has_ratings, &TrialRecord::key_figures);
   if (compares_ratings) fail_cells_with_little_work(kMeasureOfRatings);
+
+  // Compare the useful work too, if losing work can improve the figure.
   const bool improves_with_lost_work = traits_.is_flattered();
   if (!improves_with_lost_work) return;
-
-  // Compare the useful work of the cells, by each measure that suits the figures.
+  // Tell implied_measures() if the runs must reach a "stop_when". A total then shows the lost work by itself.
   const bool has_stop_metric = layout_.index_of(kStopFigure) < layout_.metrics().size();
   if (has_stop_metric) figures.push_back({kStopFigure});
   const ProblemSize size = problem_size_of_sweep(*sweep_, records_);

@@ -13,7 +13,7 @@ using RequirementSet = std::set<std::size_t>;
 // Returns the requirements that the check of a design does not confirm.
 RequirementSet doubted_requirements(const Goal& goal, const DesignCheck& check) {
   RequirementSet doubted;
-  // Add those that the new seeds do not confirm. A sample has one constraint for each index of a RequirementSet.
+  // Add those that the new seeds do not confirm. Constraint i of a sample belongs to requirement i.
   const Sample fresh = sample_of(goal, check.design);
   for (std::size_t i = 0; i < fresh.constraints.size(); ++i)
     if (fresh.constraints[i].ruling() != Ruling::confirmed) doubted.insert(i);
@@ -75,7 +75,7 @@ class TradeOffFinder {
     constexpr double kClose = 0.01;
     const Criteria chosen_criteria = criteria_of(goal_, chosen()).value();
     const double chosen_objective = chosen_criteria.front();
-    const double chosen_figure = chosen_criteria[requirement + 1];
+    const double chosen_figure = chosen_criteria[requirement + 1];  // The objective comes first.
     // Test whether the chosen design is at the limit. A figure of 0, such as no loss, does not count, because it is
     // natural and not forced by the limit.
     const bool is_at_limit = chosen_figure != 0 && goal_.requirements[requirement].distance(chosen_figure) <= kClose;
@@ -91,8 +91,8 @@ class TradeOffFinder {
     return false;
   }
 
-  // Whether the checks allow the design under the changed goal, whose one limit is looser by this share, or tighter if
-  // the share is negative.
+  // Whether the results of the checks allow this design under the changed goal.
+  // \param share by which `changed` loosens the limit of `requirement`; a negative share tightens it.
   [[nodiscard]] bool passes_checks(std::size_t index, const Goal& changed, std::size_t requirement,
                                    double share) const {
     const DesignCheck* const check = result_.check_of(index);
@@ -105,8 +105,8 @@ class TradeOffFinder {
     }
     if (!is_rejected(index)) return true;
 
-    // A rejected design passes only if the limit is looser and was its only failure. Its check must then leave no
-    // doubt.
+    // A rejected design passes only if the limit is looser and was its only failure. If it has a check, those runs must
+    // also confirm the changed goal.
     const bool is_tighter = share < 0;
     if (is_tighter || !is_rejected_only_for(index, requirement)) return false;
     return check == nullptr || doubted_requirements(changed, *check).empty();

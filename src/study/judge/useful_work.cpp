@@ -32,7 +32,7 @@ bool may_change_work_of_shard(const std::vector<std::string>& path) {
   const bool is_whole_task = path.size() == 1;
   if (is_whole_task) return true;
   const std::string& key = path[1];
-  if (key.starts_with("shard_")) return key != "shard_size";
+  if (key.starts_with("shard_")) return key != "shard_size";  // The size is in bytes, and is no work.
   return key == "local_steps" || key == "training" || key == "scaling";
 }
 
@@ -93,12 +93,15 @@ const JudgedFigure* first_flattered_figure(std::span<const JudgedFigure> figures
 WorkMeasure::Basis basis_of_compared_work(std::span<const JudgedFigure> figures, experiment::LostWork effect,
                                           ProblemSize size) {
   using enum experiment::LostWork;
-  // In a plan from before 0.12.0, a demand for a high speed-up or efficiency (`sizes_job`) lets the job vary.
+  // Only a plan from before 0.12.0 sets `sizes_job`, for a speed-up or an efficiency. If it wants such a figure to be
+  // high, its jobs count as differing in size.
   const auto lets_job_grow = [](const JudgedFigure& figure) {
     return figure.traits.sizes_job && figure.wanted == experiment::Better::higher;
   };
   const bool has_varying_job = size == ProblemSize::varies || std::ranges::any_of(figures, lets_job_grow);
+  // Jobs of different sizes can only be compared by shares. A figure of the user's (`unknown`) gets shares too.
   if (has_varying_job || effect == flatters_share || effect == unknown) return WorkMeasure::Basis::assigned;
+  // Compare single rounds if the figure is one of a round, or if the study judges the number of rounds itself.
   if (effect == flatters_round || has_judged_figure(figures, "rounds")) return WorkMeasure::Basis::round;
   return WorkMeasure::Basis::run;
 }
@@ -144,14 +147,15 @@ double WorkMeasure::of(const RunWork& work) const {
   // Count lost shards as done if a condition of the user limits them.
   const bool excuses_loss = allows_loss || allows_lost_work;
   const double excused_shards = excuses_loss ? work.lost_share * work.assigned : 0;
-  const double shards = work.useful + excused_shards;
-  // Subtract the share by which the lost work exceeds the lost shards. It is positive if long shards were lost.
+  const double counted_shards = work.useful + excused_shards;
+  // Correct this count if the lost shards were long ones. The lost share of the work then exceeds that of the shards.
   const double further_loss = allows_lost_work ? 0 : std::max(0.0, work.lost_work_share - work.lost_share);
-  const double done = std::max(0.0, shards - further_loss * work.assigned);
-  if (basis == Basis::assigned) return done / std::max(1.0, work.assigned);
+  const double corrected_shards = std::max(0.0, counted_shards - further_loss * work.assigned);
+  if (basis == Basis::assigned) return corrected_shards / std::max(1.0, work.assigned);
 
+  // Flop need no such correction, because flop_per_shard() is the mean of the useful shards alone.
   const bool counts_flop = in_flop && work.flop_per_shard() > 0;
-  const double work_of_run = counts_flop ? shards * work.flop_per_shard() : done;
+  const double work_of_run = counts_flop ? counted_shards * work.flop_per_shard() : corrected_shards;
   if (basis == Basis::run) return work_of_run;
   return work_of_run / std::max(1.0, work.rounds);
 }
@@ -179,8 +183,8 @@ ProblemSize problem_size_of(std::span<const config::Axis> axes) {
 }
 
 ProblemSize problem_size_of(std::span<const std::vector<std::string>> paths) {
-  // Treat the size as fixed if the mode changes. The mode decides how much a round assigns, so shares would hide the
-  // difference.
+  // Never return `varies` if the protocol's mode changes. Work would then be compared as a share of what was assigned,
+  // which hides that one mode assigns less in a round than another.
   const auto is_mode = [](const std::vector<std::string>& path) {
     return path.size() > 1 && path[0] == "protocol" && path[1] == "mode";
   };
