@@ -13,6 +13,8 @@ namespace stakemine::study {
 namespace {
 
 constexpr double kNoPromise = -std::numeric_limits<double>::infinity();
+// Lies halfway between the labels that the model of the failures learns: −1 for a result, and 1 for a failure.
+constexpr double kFailureLabelThreshold = 0;
 // Each predicted deviation is enlarged by this factor, because the figures of a network have kinks, which a smooth
 // model does not expect.
 constexpr double kDeviationInflation = 1.5;
@@ -112,8 +114,8 @@ void SeedCorrection::fit_shift(std::size_t criterion, std::span<const SeedPair> 
   double squares = 0;
   for (const SeedPair& pair : pairs) squares += std::pow(shift_of(pair) - scale.offset, 2);
   const double deviation = pairs.size() < kMinPairs ? kUnknownDeviation : std::sqrt(squares / (count - 1));
-  // Let the deviation be at least half the offset. The designs that have all seeds are often similar, so their shift
-  // from the first seed may overstate that of others.
+  // Let the deviation be at least half the offset, because the offset itself is uncertain. It comes from the designs
+  // that have all seeds, which are often alike, and may be too large for other designs.
   scale.deviation = std::max(deviation, scale.offset / 2);
 }
 
@@ -214,8 +216,8 @@ double DesignGuide::log_promise(const Target& target, const DesignPoint& point, 
   // lower the promise, so the rest are skipped once it is down to `to_beat`.
   for (std::size_t i = 0; i < target.limits.size() && promise > to_beat; ++i)
     promise += log_chance_below(target.limits[i], models_[i + 1].predict(position));
-  constexpr double kFailureThreshold = 0;  // halfway between the labels of a result (−1) and of a failure (1)
-  if (has_failures_ && promise > to_beat) promise += log_chance_below(kFailureThreshold, failures_.predict(position));
+  if (has_failures_ && promise > to_beat)
+    promise += log_chance_below(kFailureLabelThreshold, failures_.predict(position));
   return promise;
 }
 
@@ -228,7 +230,7 @@ void DesignGuide::assume(const DesignPoint& point) {
     expected.scaled.push_back(model.predict(position).mean);
     model.assume(position);
   }
-  const bool expects_result = !has_failures_ || failures_.predict(position).mean < 0;
+  const bool expects_result = !has_failures_ || failures_.predict(position).mean < kFailureLabelThreshold;
   if (expects_result) known_.push_back(std::move(expected));
 }
 

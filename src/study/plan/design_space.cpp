@@ -131,12 +131,13 @@ double SearchAxis::with_margin(double value) const {
 }
 
 void SearchAxis::describe(double value, Design& design) const {
+  // Copy the changes and the label of the chosen point. A range uses its first point as a template.
   const std::size_t index = is_range() ? 0 : static_cast<std::size_t>(value);
   const config::AxisPoint& point = axis_->points[index];
   design.changes.insert(design.changes.end(), point.changes.begin(), point.changes.end());
   design.labels.push_back(point.label);
   if (!is_range()) return;
-  // On a range, the first point was only a template. Put in the value and its label.
+  // Put the value into the template, written in the same form as the end of the range, and label it.
   config::Override& change = design.changes.back();
   change.value = config::in_large_unit(config::value_like(value, range_->to));
   design.labels.back() = config::label_of(change.value);

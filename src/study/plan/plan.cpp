@@ -167,6 +167,11 @@ void split_large_plan_steps(const PlanConfig& plan, std::vector<config::Value>& 
   }
 }
 
+// Only the rules of a plan from before 0.9.0 lack `is_at_boundary`.
+bool is_plan_before_0_9(const StoredRules& rules) {
+  return !rules.is_at_boundary;
+}
+
 class PlanSearch {
  public:
   // \param width the number of runs that keep all threads busy.
@@ -244,25 +249,24 @@ class PlanSearch {
     const PlanAttempt* const safest = safest_attempt(answer, rules);
     if (safest == nullptr) return {answer.value};
 
-    // Build the end of the list. If the answer is a time limit, insert that limit with a margin for slower hardware
-    // before it, unless this would reach the safest value.
-    std::vector<config::Value> nearest{answer.value};
+    // The list ends with the answer. If that is a time limit, the same limit with a margin for slower hardware comes
+    // just before it, provided that the safest value is safer still.
+    std::vector<config::Value> tail{answer.value};
     if (rules.tests_margin) {
       const double limit_s = with_margin(plan_.goal, answer.number);
-      if (is_beyond(safest->number, limit_s))
-        nearest.insert(nearest.begin(), config::value_like(limit_s, answer.value));
+      if (is_beyond(safest->number, limit_s)) tail.insert(tail.begin(), config::value_like(limit_s, answer.value));
     }
 
-    // Begin with the safest value, and halve the distance to that end again and again.
+    // Begin with the safest value, and halve the distance to the tail again and again.
     std::vector<config::Value> values{safest->value};
     while (values.size() < kMaxValues) {
-      const std::vector<config::Value> middle = next_middles(plan_, nearest.front(), values.back(), /*max_count=*/1);
+      const std::vector<config::Value> middle = next_middles(plan_, tail.front(), values.back(), /*max_count=*/1);
       if (middle.empty()) break;
       values.push_back(middle.front());
     }
-    values.insert(values.end(), nearest.begin(), nearest.end());
-    const bool is_old_plan = !rules.is_at_boundary;  // from before 0.9.0, whose journal lacks further values
-    if (!is_old_plan) split_large_plan_steps(plan_, values);
+    values.insert(values.end(), tail.begin(), tail.end());
+    // Add no steps to an old plan, because its journal has no runs for them.
+    if (!is_plan_before_0_9(rules)) split_large_plan_steps(plan_, values);
     return values;
   }
 
@@ -274,8 +278,8 @@ class PlanSearch {
     if (!is_stored && subject_.config) {
       const config::Override change{config::pointer_tokens(plan_.pointer), answer.value};
       const RunView first_run = goal_.layout.view(answer.runs.front(), /*seed=*/0);
-      const double shards = first_run.work ? first_run.work->assigned : 0;
-      const JudgeRules rules = JudgeRules::of(subject_.config(answer.value), {&change, 1}, shards);
+      const double assigned_shards = first_run.work ? first_run.work->assigned : 0;
+      const JudgeRules rules = JudgeRules::of(subject_.config(answer.value), {&change, 1}, assigned_shards);
       TrialRecord record;
       record.trial = number;
       record.values = values_to_store(rules);
@@ -308,10 +312,9 @@ class PlanSearch {
                      .repeat = repeat};
     const bool has_all_runs = check_answer(plan_, rules, std::move(tools), result_);
 
-    // The plan is finished if it has all runs. One from before 0.9.0 is finished anyway, because it may have ended
-    // without a check, or after the first one. Only the rules of such a plan lack `is_at_boundary`.
-    const bool is_old_plan = !rules.is_at_boundary;
-    if (has_all_runs || is_old_plan) {
+    // The plan is finished if it has all runs. An old plan is finished anyway, because it may have ended without a
+    // check, or after the first one. A finished plan waits for no runs, so drop those that measure() has noted.
+    if (has_all_runs || is_plan_before_0_9(rules)) {
       result_.wanted.clear();
       result_.early_runs.clear();
     } else {
@@ -335,8 +338,8 @@ class PlanSearch {
       repeated.short_runs.push_back(goal_.layout.view(*record));
     }
     repeated.figures = watched_figures(goal_);
-    // Also watch the lost share if a condition's figure has a steady state. Under a deadline, a round stays short
-    // however much work it loses.
+    // The figures of the conditions can hide a growing loss, because a deadline keeps a round short however much work
+    // it loses. So watch the lost share too, if any of them has a steady state and thus needs longer runs.
     const std::size_t condition_count = repeated.figures.size();  // Their figures are the first metrics.
     const auto conditions = std::span{goal_.layout.metrics()}.first(condition_count);
     const auto has_steady_state = [](const StoredMetric& metric) { return metric.traits.has_steady_state(); };
@@ -373,6 +376,7 @@ class PlanSearch {
     }
     if (known_runs.size() < seeds.count) {
       result_.wanted.push_back(value);
+      // Keep the runs that the value already has, for the report of the unfinished plan.
       if (hardware == Hardware::as_described)
         result_.early_runs.insert(result_.early_runs.end(), known_runs.begin(), known_runs.end());
       return std::nullopt;
@@ -398,7 +402,7 @@ class PlanSearch {
   void search_between_misses() {
     search_between_different_misses();
     if (has_ended()) return;
-    // A plan without `digits`, as before 0.9.0, has no runs for a dip in its journal.
+    // Only plans since 0.9.0 have `digits`. The journal of an older one has no runs for search_dip().
     const bool may_search_dip = plan_.digits.has_value();
     if (may_search_dip) search_dip();
     if (has_ended()) return;
@@ -478,8 +482,8 @@ class PlanSearch {
     }
   }
 
-  // Whether the closest attempt meets the implied conditions, and the curve around it is steep: one of the two attempts
-  // on either side is over twice as far from the stated conditions.
+  // Whether the figure may reach its limit next to the closest attempt. That attempt must meet the implied conditions.
+  // The curve must also be steep: some attempt nearby is over twice as far from the user's conditions.
   [[nodiscard]] bool may_dip_to_limit(std::span<const PlanAttempt> ordered, std::size_t closest) const {
     const auto [from_implied, from_stated] = remoteness_of(ordered[closest]);
     if (from_implied > 0) return false;

@@ -149,13 +149,13 @@ class SizingSearch {
     return with_first_seed.mean_work(measure);
   }
 
-  // Gives all seeds to the design that does the most useful work, because the work of each design is compared with it.
-  // This reference is chosen by the first seed. If it does less under the other seeds, a few of its rivals get all
-  // seeds too.
+  // Gives all seeds to the designs that may do the most useful work. The work of each design is compared with that
+  // maximum, and only designs with all seeds count towards it.
   void give_seeds_to_most_work(const WorkMeasure& measure) {
     constexpr double kMinLead = 1.01;
     while (true) {
-      // Find the most work among the designs with all seeds, and the strongest rival among the others.
+      // Among the designs with all seeds, find the most work under the first seed, and the most in the mean. Among the
+      // others, find the rival: the one that does most under its only seed.
       double max_first_work = 0;
       double max_mean_work = 0;
       Design* rival = nullptr;
@@ -172,8 +172,8 @@ class SizingSearch {
       }
       if (rival == nullptr) return;
 
-      // Give the rival all seeds if its first seed beats the first seeds of the designs that have them all. If it beats
-      // only their means, it gets them as long as `rivals_left_` lasts.
+      // The rival gets all seeds if it leads under the first seed. A lead over only the means is weaker evidence, so
+      // just a few rivals get them for that.
       const bool leads_first_seeds = rival_work > kMinLead * max_first_work;
       const bool leads_means = rival_work > kMinLead * max_mean_work;
       if (!leads_first_seeds) {
@@ -185,7 +185,8 @@ class SizingSearch {
   }
 
   // Gives all seeds to the designs that may be the best for this goal, since only those with all seeds count. It also
-  // updates the reference for useful work: the most work that any design does.
+  // updates the reference for useful work in `goal_`: the most work that any design does.
+  // \param goal is `goal_`, or a variant of it with other limits.
   void update_best(const Goal& goal) {
     give_seeds_to_challengers(goal);
     if (result_.chosen) return;  // The reference must not change once a design has been chosen.
@@ -304,7 +305,7 @@ class SizingSearch {
   }
 
   // Moves the best design in one direction of a range, until the finest step gains nothing. The move grows while it
-  // gains. After a move without a gain, it shrinks back to the finest step.
+  // gains. After a move without a gain, it is halved down to the finest step. That must gain twice before it grows.
   void slide(const Goal& goal, std::size_t axis, double direction) {
     constexpr double kGrowth = 3;
     constexpr int kGainsBeforeGrowth = 2;
@@ -438,7 +439,7 @@ class SizingSearch {
     if (!on_new_seeds || !on_old_seeds) return std::nullopt;
     const Sample sample = sample_of(goal_, failed.design);
     for (std::size_t i = 0; i < goal_.requirements.size(); ++i) {
-      // Keep the limit if its own ruling is better than that of the design, since it has not caused the failure.
+      // Keep a limit that has not caused the failure: its ruling is better than that of the whole design.
       const bool has_better_ruling = sample.constraints[i].ruling() > failed.ruling;
       if (has_better_ruling) continue;
       const Requirement& requirement = goal_.requirements[i];
@@ -478,6 +479,7 @@ class SizingSearch {
       const bool fails_only_if_slower =
           has_slower_runs && ruling_on(sample_of(goal_, failed.design)) == Ruling::confirmed;
       if (fails_only_if_slower || failed.ruling == Ruling::no_margin) return with_longer_limits(points_[failed.index]);
+      // An old journal has only the designs that its release proposed, with a slack of one standard error.
       const double standard_errors = old_rules ? 1 : kErrorsOfSlack;
       return with_more_slack(stricter, failed, standard_errors);
     };

@@ -36,6 +36,7 @@ std::uint64_t Sweep::spread_cell(std::uint64_t index) const {
 }
 
 std::vector<config::Override> Sweep::axis_changes(std::uint64_t cell) const {
+  // The changes of a cell begin with those of the sweep's "set", which all cells share. Drop them.
   std::vector<config::Override> all = changes(cell);
   all.erase(all.begin(), all.begin() + std::ssize(config_.set.list));
   return all;
@@ -46,9 +47,8 @@ experiment::ExperimentConfig Sweep::config_with(const std::vector<config::Overri
   for (const config::Override& change : of_axes) config::apply_override(document, change);
   const std::string folder = std::filesystem::path{config_.base.path}.parent_path();
 
-  // Read the changed document. There is one exception: the network has places (regions or nodes of a graph), and the
-  // changes resize a group of miners or validators. The reader must then apply the changes itself, because only so
-  // does it adapt the counts of the places.
+  // The places of a network (regions, or nodes of a graph) must follow if a group of miners or validators is resized.
+  // The reader adapts them only for changes that it applies itself, so it then gets the base and the changes.
   const config::Value* const network = document.find("network");
   const bool has_places =
       network != nullptr && (network->find("regions") != nullptr || network->find("nodes") != nullptr);
@@ -79,7 +79,8 @@ std::string Sweep::refusal_of(const std::vector<config::Override>& of_axes) cons
 }
 
 bool Sweep::skips(std::uint64_t cell) const {
-  // Only a sweep with a goal skips cells, and only if the document defines them, and no `make_cell_` does.
+  // Only a sweep with a goal skips cells. Cells that a function makes are never skipped, since refusal_of() can only
+  // test JSON.
   if (!config_.has_goal() || make_cell_) return false;
   const std::string refusal = refusal_of(axis_changes(cell));
   return !refusal.empty();
@@ -92,8 +93,7 @@ void Sweep::find_valid_cell() {
     valid_cell_ = spread_cell(index);
     if (!skips(valid_cell_)) return;
   }
-  // Let the first cell throw its error. If the config refuses all of these cells, the file has a mistake, and that
-  // error names it.
+  // The config refuses all of these cells, so the file has a mistake. Let the first cell throw the error that names it.
   (void)config(0);
 }
 
