@@ -53,16 +53,16 @@ std::vector<experiment::KeyFigure> facts_to_store(const Trial& trial, const expe
   const bool is_quorum_a_count = config.protocol.quorum > 1.0;  // Up to 1, it is a share.
   if (is_first_seed && is_quorum_a_count) facts.push_back({kQuorumFact, *config.protocol.quorum});
 
-  // Store no more unless the config has random draws. Ask that only for the first seed or under faults, because
-  // has_random_draws() is as slow as writing the config.
-  const std::vector<experiment::ChanceFault> faults = experiment::chance_faults_of(config, strikes);
-  const bool is_answer_needed = is_first_seed || config.faults.any() || !faults.empty();
-  if (!is_answer_needed || !has_random_draws(config)) return facts;
+  // The other facts are about random draws. has_random_draws() is slow, so skip it for later seeds without faults.
+  const std::vector<experiment::ChanceFault> chance_faults = experiment::chance_faults_of(config, strikes);
+  const bool needs_facts_of_draws = is_first_seed || config.faults.any() || !chance_faults.empty();
+  if (!needs_facts_of_draws || !has_random_draws(config)) return facts;
 
   // Store that it has draws, how many assignments a fault could have struck, and which faults have struck.
   facts.push_back({kDrawsFact, 1});
   if (config.faults.any()) facts.push_back({kRiskFact, result.totals["participants"].sum.value()});
-  for (const auto& [pointer, has_struck] : faults) facts.push_back({kStruckFact + pointer, has_struck ? 1.0 : 0.0});
+  for (const auto& [pointer, has_struck] : chance_faults)
+    facts.push_back({kStruckFact + pointer, has_struck ? 1.0 : 0.0});
   return facts;
 }
 

@@ -47,7 +47,7 @@ std::optional<RunWork> work_in(std::span<const std::optional<double>> values,
   const auto regional = stored.first(stored.size() - kValuesOfWork - flop_count);
   const auto flop = stored.subspan(regional.size(), flop_count);
   const auto members = stored.last(kValuesOfWork);
-  // Read only the lowest bit of the flags, because 0.7.0 stored further ones in the same value.
+  // The fifth member holds `is_decided_by_start` in its lowest bit. Version 0.7.0 stored further flags above it.
   const double flags = members[4].value_or(0);
   const bool has_lowest_flag = std::fmod(flags, 2) == 1;
   return RunWork{.useful = members[0].value_or(0),

@@ -37,14 +37,14 @@ constexpr double kNotableWarmUpSlowdown = 1.05;
 
 // Whether an asynchronous run is too short for its miners to have enough turns. In a turn, a miner makes one update.
 bool has_too_few_asynchronous_turns(const experiment::RunResult& result, const protocol::MetricTotal& staleness) {
-  // Require ten turns, or more while the run still gets faster on a shared link. Each miner ends the run with about
-  // half a turn that does not count, which is 5 % of ten.
+  // The end of a run cuts off about half a turn of each miner. With ten turns, that error is 5 %.
   constexpr double kMinTurns = 10;
+  // Require more turns while the run still gets faster on a shared link.
   const bool is_getting_faster =
       waits_for_shared_link(result.summary) && slowdown_by_first_half(result.rounds) > kNotableWarmUpSlowdown;
   const double needed_turns = is_getting_faster ? kTurnsOnSharedLink : kMinTurns;
 
-  // Multiply the turns by the mean staleness to get rounds. A turn lasts as many rounds as its update is stale.
+  // Convert the turns to rounds. The mean staleness, sum / rounds, is the number of rounds that a turn lasts.
   const auto rounds = static_cast<double>(staleness.rounds);
   const double needed_rounds = needed_turns * staleness.sum.value() / rounds;
 
@@ -62,7 +62,7 @@ bool has_dominant_first_round(const experiment::RunResult& result) {
   const double first_s = first["duration_s"].value_or(0);
   const double first_bytes = first["bytes"].value_or(0);
 
-  // Compare the mean time of all rounds with that of the later ones.
+  // Check that the mean time of all rounds exceeds that of the later ones by the factor kNotableWarmUpSlowdown.
   const double all_s = result.totals["duration_s"].sum.value();
   const auto count = static_cast<double>(result.rounds.size());
   const double notable_mean_s = kNotableWarmUpSlowdown * (all_s - first_s) / (count - 1);

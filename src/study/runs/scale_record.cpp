@@ -68,6 +68,7 @@ void set_probe_target_values(const experiment::RunResult& result, const ScaleStu
     }
   } else if (summary.stop_when && target_of(study)) {
     values[kProbeTargetFigure] = summary.stop_when->value;
+    // The time and the round are nested optionals, which value_or() flattens.
     values[kProbeTargetTime] = summary.stop_when->time_s.value_or(std::nullopt);
     values[kProbeTargetRounds] = summary.stop_when->round.value_or(std::nullopt);
   }
@@ -148,7 +149,7 @@ std::optional<Probe> probe_of(const TrialRecord& record) {
   const auto value = [&](std::size_t index) { return values[index].value_or(0); };
   const auto measure = [&](ScaleMeasure name) { return values[static_cast<std::size_t>(name)]; };
 
-  // Find the useful work. Records up to 0.6.0, which lack the rounds, also count work that was not committed.
+  // Find the useful work. Records up to 0.6.0 include uncommitted work in kProbeWork; only they lack kProbeRounds.
   const bool stores_useful_work = values[kProbeRounds].has_value();
   const double committed_share = values[kProbeCommittedShare].value_or(1);
   const double useful_work = value(kProbeWork) * (stores_useful_work ? 1 : committed_share);
@@ -158,7 +159,7 @@ std::optional<Probe> probe_of(const TrialRecord& record) {
   const double missing_share = std::max(value(kProbeLostShare), lost_work_share.value_or(0));
   const double missed_ratings = named_value(record.key_figures, experiment::kMissedRatingsPath).value_or(0);
   const double unrated_share = (1 - missing_share) * missed_ratings;
-  const double loss = missed_ratings == 1 ? 1 : missing_share + unrated_share;
+  const double loss = missed_ratings == 1 ? 1 : missing_share + unrated_share;  // A total loss must be exactly 1.
 
   const double to_nodes = measure(ScaleMeasure::hub_utilisation_to_nodes).value_or(0);
   const double to_hub = measure(ScaleMeasure::hub_utilisation_to_hub).value_or(0);

@@ -108,9 +108,10 @@ bool SearchRuns::simulate(std::span<const RunRequest> requests, std::vector<Cell
 
   if (estimates.empty()) {
     // The caller has no estimates. Make them only if several runs may take place at the same time.
-    const bool may_overlap = has_shared_queue() || (numbers.size() > 1 && has_parallel_runs(options));
+    const bool overlaps_other_parts = has_shared_queue();
+    const bool may_overlap = overlaps_other_parts || (numbers.size() > 1 && has_parallel_runs(options));
     estimates = may_overlap ? estimate_cells(batch) : std::vector<CellEstimate>(requests.size());
-    // Let each run count as one second. A short estimate would cause a warm-up run, which only timed runs need.
+    // Overwrite the times. A study repeats a very short first run to warm up its process, which a search does not need.
     for (CellEstimate& estimate : estimates) estimate.seconds = 1;
   }
   return run_search_step(batch, estimates, options, data_,
