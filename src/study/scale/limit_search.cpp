@@ -123,7 +123,7 @@ class StudySearch {
   // Decides on the best design, and gives each size its remedies and its limits.
   void advise() {
     if (!study_.options().seeks_advice) return;
-    // Only measure the limits if no size can be advised.
+    // If no size can be advised, measure the limits and do nothing else.
     const auto largest = std::ranges::find_if(search_.sizes, can_be_advised);
     if (largest == search_.sizes.end()) {
       Evaluator evaluator{study_, probes_, study_.sizes().back()};
@@ -131,7 +131,7 @@ class StudySearch {
       return;
     }
 
-    // Choose the main size: the largest that reaches the target, or else the largest that can be advised.
+    // Choose the main size: the largest that reaches the study's target, or else the largest that can be advised.
     const auto reaches_target = [this](const SizeLimits& size) {
       const std::optional<Probe> run = probes_.of_curve(size.nodes);
       return run && run->time_to_target_s;
@@ -143,7 +143,7 @@ class StudySearch {
     Evaluator evaluator{study_, probes_, main.nodes};
     Designs designs{evaluator, limiting_fields(evaluator)};
     if (!evaluator.scorer().has_target()) {
-      // Offer each size as written to the progress display, which shows the best design so far.
+      // Without a target, the sizes as written are the first candidates for the progress display's "best so far".
       for (const std::uint64_t nodes : study_.sizes()) {
         const ScaleDesign as_written{.nodes = nodes};
         designs.offer(as_written, evaluator.on_curve(nodes, {}));
@@ -226,8 +226,8 @@ const LimitGain* bottleneck_of(std::span<const LimitGain> limits) {
   const auto rounding = std::ranges::find(limits, kRoundingLimit, &LimitGain::limit);
   const auto stragglers = std::ranges::find(limits, kStragglerLimit, &LimitGain::limit);
 
-  // Find the limit with the largest gain. Ignore stake and speed if the rounding gains as much as the mismatch: they
-  // then cancel each other, and equal ones help only because their shares are rounded less.
+  // Blame the rounding if its removal gains at least as much as that of the mismatch. Equal stakes or speeds then help
+  // only because they need less rounding, so count these two limits as no gain.
   const bool has_both_parts = mismatch != limits.end() && rounding != limits.end();
   const bool blames_rounding =
       has_both_parts && significant_gain(*rounding) >= std::max(kLeastGain, significant_gain(*mismatch));
@@ -235,10 +235,13 @@ const LimitGain* bottleneck_of(std::span<const LimitGain> limits) {
     const bool is_stake_or_speed = entry.limit == name_of(Limit::stake) || entry.limit == name_of(Limit::speed);
     return blames_rounding && is_stake_or_speed ? 0 : significant_gain(entry);
   };
+
+  // Find the limit with the largest gain.
   const auto best = std::ranges::max_element(limits, {}, counted_gain);
   if (best == limits.end() || counted_gain(*best) < kLeastGain) return nullptr;
 
-  // Prefer a more specific limit that explains the best one, and gains about as much.
+  // Prefer a cause of the best limit, if it gains nearly as much: stragglers cause a source of mismatch, such a source
+  // causes the mismatch, and too few shards cause the rounding.
   const double alike_gain = std::max(kLeastGain, part_of_gain(counted_gain(*best), kAlikeGain));
   const bool stragglers_gain_alike = stragglers != limits.end() && significant_gain(*stragglers) >= alike_gain;
   if (stragglers_gain_alike && is_source_of_mismatch(best->limit)) return &*stragglers;
@@ -308,8 +311,8 @@ LimitSearch search_with_progress(const ScaleStudy& study, Journal& journal, cons
     const BatchLimits limits{batch_threads(options.threads), *with_memory_limit.memory_limit_bytes, options.stop};
     with_one_queue(limits, run_search);
   } else {
-    // With one thread, dedicate the caller's thread to the runs, which spares each a new thread. Do not if they call a
-    // user's code, which must never run on the caller's thread.
+    // With one thread, make the runs on the caller's own thread, instead of starting a new one for each. A user's code
+    // must never run there.
     std::optional<engine::DedicatedThread> for_runs;
     const bool has_one_thread = batch_threads(options.threads) == 1;
     if (has_one_thread && !has_users_code(study.base())) for_runs.emplace();

@@ -131,7 +131,8 @@ class ReliefFinder {
       weight_ = static_cast<double>(group.nodes());
       list_weight_ = miners_;
       stake_ = group.stake.value_or(1);
-      // Note a speed that follows stake with a scatter. take_reliefs() may remove that scatter.
+      // A speed "by_stake" has a random scatter if its `sigma` is positive. Note it, so that take_reliefs() can offer
+      // to remove it.
       const auto* const speed_by_stake = config::ByStake::options_of(group.speed);
       const bool has_scattered_speed = speed_by_stake != nullptr && speed_by_stake->sigma > 0;
       if (has_scattered_speed && config.allocation) scattered_.insert({path_[0], path_[1], "speed"});
@@ -144,11 +145,12 @@ class ReliefFinder {
     std::map<const config::FieldOptions*, double> median_by_field;
     for (const auto& [field, miners] : miners_by_value_) median_by_field[field] = upper_median(miners);
     for (FieldChange& peer : catching_up_) {
-      // Raise the field to the median of all miners. If it is there already, only its spread may be left to remove.
+      // Raise the field to the median of all miners.
       peer.target = std::max(peer.current, median_by_field[peer.field]);
+      const bool reaches_median = peer.current == peer.target;
       const bool replaces_distribution = peer.is_drawn && !peer.keeps_shape;
-      if (peer.current == peer.target && scattered_.contains(peer.path)) {
-        // Set the scatter `sigma` to 0. The slow miners of this group are those that are slow for their stake.
+      if (reaches_median && scattered_.contains(peer.path)) {
+        // The group is fast enough, but its random scatter makes some of its miners slow. Set that `sigma` to 0.
         static const config::FieldOptions kScatter{.relief = config::becomes("0", "slow miners")};
         peer.path.emplace_back("sigma");
         found_.push_back({.path = peer.path, .field = &kScatter});
@@ -197,10 +199,10 @@ class ReliefFinder {
     visit_object(Struct::description(), builder.take());
   }
 
-  // Visits the fields of an object. If its key "type" chooses a member of a family, it has that member's options too.
+  // Visits the fields of an object. If it has a key "type", the options of that type are among its keys too.
   void visit_object(const config::ObjectDescription& description, const config::Value& object) {
     const config::FamilyBase* const family = description.inline_choice().family;
-    if (family != nullptr) visit_member(*family, object);
+    if (family != nullptr) visit_typed_object(*family, object);
     for (const auto& field : description.fields()) {
       const config::Value* const value = object.find(field->name());
       const ReliefKind kind = field->options().relief.kind;
@@ -214,20 +216,24 @@ class ReliefFinder {
     }
   }
 
-  // Visits the options of the member that an object chooses: one of the family's, or else one of the user's.
-  void visit_member(const config::FamilyBase& family, const config::Value& object) {
+  // Visits an object such as {"type": "tree", ...} with the description of the options of that type.
+  // \param family the table of the types that may stand here, such as all kinds of exchange.
+  void visit_typed_object(const config::FamilyBase& family, const config::Value& object) {
     const config::Value* const type = object.find("type");
     if (type == nullptr) return;
     const std::size_t index = family.index_of(type->string());
-    if (index < family.size()) {
+    const bool is_in_table = index < family.size();
+    if (is_in_table) {
       visit_object(*family.info(index).options, object);
       return;
     }
-    const auto* const unlisted = config::find_unlisted(unlisted_, "", family, type->string());
-    if (unlisted != nullptr) visit_object(*unlisted->member->options, object);
+    // The type is a user's own. Find it by its name, wherever it stands in the config.
+    const auto* const users_type = config::find_unlisted(unlisted_, /*pointer=*/"", family, type->string());
+    if (users_type != nullptr) visit_object(*users_type->member->options, object);
   }
 
-  // Adds the change that the relief of a field names. A field without a relief may have fields inside it.
+  // Adds the change that the relief of a field names. The relief `none` excludes the field and all inside it. If the
+  // relief is `unstated`, only the fields inside it are visited.
   void visit_field(const config::Field& field, const config::Value& value) {
     const config::FieldOptions& options = field.options();
     const ReliefKind kind = options.relief.kind;
@@ -243,7 +249,7 @@ class ReliefFinder {
     } else if (field.nested() != nullptr) {
       visit_object(*field.nested(), value);
     } else if (field.family() != nullptr) {
-      visit_member(*field.family(), value);
+      visit_typed_object(*field.family(), value);
     }
   }
 
@@ -266,6 +272,7 @@ class ReliefFinder {
   [[nodiscard]] double number_of_field(const config::Field& field, const config::Value& value) const {
     const bool is_matrix_file = value.is_object() && field.nested() == &network::MatrixFile::description();
     if (is_matrix_file) return median_of_matrix(value, field.options());
+    // If the field follows stake in all groups, compare them at a stake of one token (std::nullopt).
     const bool is_for_one_token = by_stake_.contains(path_.back());
     const auto stake = is_for_one_token ? std::nullopt : std::optional{stake_};
     return typical_value(value, field.options(), stake, unlisted_);
@@ -299,6 +306,7 @@ class ReliefFinder {
     const config::FieldOptions& options = *changed.field;
     if (changed.kind() == ReliefKind::one_per_miner) return std::max(changed.current, miners_);
     if (changed.kind() == ReliefKind::falls) {
+      // A single number that is already below the shortest time stays. A distribution is always replaced.
       const double shortest = changed.is_drawn ? kShortestTime_s : std::min(changed.current, kShortestTime_s);
       return std::max(options.range.minimum, shortest);
     }
@@ -357,7 +365,7 @@ class ReliefFinder {
 // Returns the new value of a switch, a count or a quantity, as `--set` takes it.
 config::Value target_value(const FieldChange& changed) {
   if (changed.kind() == ReliefKind::becomes) {
-    // Write the number that a switch has as its target, or else the value of its relief.
+    // A switch is turned off, unless levelling has only lowered its number to a positive target.
     if (changed.target > 0) return config::Value{changed.target};
     return switched_value(changed.field->relief);
   }
@@ -389,6 +397,7 @@ AdviceKind kind_of_field(const FieldChange& changed) {
       return is_property_of_machines ? purchase : design;
     }
     case ReliefKind::falls: {
+      // The times of the protocol are settings. Only a shorter time per message needs a faster coordinator.
       const bool is_setting_of_protocol = section == "protocol" && changed.limit() != name_of(Limit::messages);
       return is_setting_of_protocol ? design : purchase;
     }

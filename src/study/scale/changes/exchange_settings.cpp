@@ -26,9 +26,10 @@ std::uint64_t near_power_of_nodes(const Draft& draft, double power) {
   return static_cast<std::uint64_t>(std::round(rounded));
 }
 
-// Returns the change to another exchange. \param field labels the change with its limit and caution.
+// Returns the change to an exchange of this type.
+// \param label holds the texts for the advice: the bottleneck that the change relieves, and its drawback.
 // \param flag is a key that the new exchange turns on, if it is not empty.
-Change other_exchange(const Draft& draft, const config::FieldOptions& field, std::string_view type,
+Change other_exchange(const Draft& draft, const config::FieldOptions& label, std::string_view type,
                       const std::string& flag = {}) {
   // Turn the written exchange into a document, to see its keys.
   const protocol::ExchangeConfig& exchange = draft.written().exchange;
@@ -42,20 +43,21 @@ Change other_exchange(const Draft& draft, const config::FieldOptions& field, std
   };
 
   // Set the type and the flag.
-  Change change = set_field<std::string_view>(field, "/exchange/type", exchange.pattern.name(), type);
-  const bool has_other_type = !change.empty();
-  if (!flag.empty() && !is_on(flag)) change = change + set_fields(field, {{"/exchange/" + flag, true}});
+  const bool changes_type = exchange.pattern.name() != type;
+  Change change;
+  if (changes_type) change = set_fields(label, {{"/exchange/type", type}});
+  if (!flag.empty() && !is_on(flag)) change = change + set_fields(label, {{"/exchange/" + flag, true}});
 
-  // Remove the keys of the written type, which would be illegal with another. If the type stays, remove its other
-  // flags.
+  // Remove the options of the written type: all of them if the type changes, and otherwise the flags that are on.
   for (const config::Entry& entry : written.object()) {
     const bool is_set_above = entry.key == "type" || entry.key == flag;
-    const bool is_of_all_exchanges = description.find(entry.key) != nullptr;
-    const bool is_new_type_direct = type.starts_with("all_");  // "all_reduce" or "all_gather"
-    const bool keeps_handshake = entry.key == "handshake" && is_new_type_direct;
-    if (is_set_above || is_of_all_exchanges || keeps_handshake) continue;
-    if (has_other_type || is_on(entry.key))
-      change = change + set_fields(field, {{"/exchange/" + entry.key, config::Value{}}});
+    // The description lists only the keys that all types share, and not the options of a single type.
+    const bool is_of_all_types = description.find(entry.key) != nullptr;
+    // Both "all_reduce" and "all_gather" have the option "handshake".
+    const bool is_option_of_new_type = entry.key == "handshake" && type.starts_with("all_");
+    if (is_set_above || is_of_all_types || is_option_of_new_type) continue;
+    if (changes_type || is_on(entry.key))
+      change = change + set_fields(label, {{"/exchange/" + entry.key, config::Value{}}});
   }
   return change;
 }
@@ -89,8 +91,8 @@ double faster_way_of_hub_bps(const Change& reliefs) {
   return faster_bps;
 }
 
-// Returns the bandwidth for new aggregators: that of the coordinator or of a miner, whichever is faster. With their
-// default, a tree would hide a purchase in a slow network, and be useless in a fast one.
+// Returns the bandwidth for new aggregators: that of the coordinator or of a miner, whichever is faster. The default
+// bandwidth of aggregators would not do: it may be far above that of the user's network, or far below.
 double link_of_new_aggregators(const WrittenSize& size) {
   const experiment::ExperimentConfig& config = size.config;
   double link_bps = 0;
@@ -130,11 +132,11 @@ void add_new_trees(const Draft& draft, SettingValues& values) {
     if (is_hub) values.back().relieves = {name_of(Limit::hub), name_of(Limit::messages), name_of(Limit::links)};
   };
 
-  // Add a deep tree. Its levels need many more machines, so it counts as the further changes whose required gains
-  // multiply to kGainOfFurtherLine.
+  // Add a deep tree. It needs many more machines, so it must gain an extra factor of kGainOfFurtherLine. Each counted
+  // change requires the gain kGainPerChange, so the logarithms convert that factor to changes.
   const std::uint64_t fan_in = std::max<std::uint64_t>(2, near_power_of_nodes(draft, 0.25));
-  const double changes_of_further_line = std::log(kGainOfFurtherLine) / std::log(kGainPerChange);
-  add("deep tree", tree_shape("fan_in", fan_in), 1 + changes_of_further_line);
+  const double extra_changes = std::log(kGainOfFurtherLine) / std::log(kGainPerChange);
+  add("deep tree", tree_shape("fan_in", fan_in), 1 + extra_changes);
 
   // Add trees of one level; more aggregators count as more changes. With regions, begin with one aggregator in each,
   // because each aggregator sends a sum across the border of its region.
@@ -203,8 +205,8 @@ DesignRole role_of_hub(const experiment::ExperimentConfig& config) {
   return role_of_other_exchange(config);
 }
 
-// Returns a lower bound for the time that each miner adds to a ring: the lowest median latency of the miners' links. A
-// sum passes the link of each miner twice, and half of these links have at least the median latency.
+// Returns a lower bound for the time that each miner adds to a ring. It is the lowest median latency among the groups
+// of miners and the network's link. Half of the links are at least so slow, and a sum passes each link twice.
 double least_time_in_ring(const experiment::ExperimentConfig& config) {
   double latency_s = INFINITY;
   for (const Peer& peer : peers_of(config)) {
@@ -228,23 +230,23 @@ void add_direct_exchanges(const Draft& draft, SettingValues& values) {
   static const config::FieldOptions kOtherRing{.relief = config::becomes("", "the ring")};
   const experiment::ExperimentConfig& config = draft.written();
   const bool is_direct = config.exchange.is_direct();
-  // Offer no new direct exchange if the config has a `message_time`. A direct exchange does not pay that time, which
-  // would be a false gain.
+  // Offer no new direct exchange if the config has a `message_time`. Direct exchanges ignore that time, so they would
+  // look faster than they are.
   if (config.protocol.message_time_s > 0 && !is_direct) return;
 
-  // Choose the limit and the caution with which the advice labels the change.
+  // Choose the texts for the advice: the bottleneck that the change relieves, and its drawback.
   const config::FieldOptions& new_ring = trains_model(config) ? kRing : kRingForResults;
-  const config::FieldOptions& field = is_direct ? kOtherRing : new_ring;
+  const config::FieldOptions& label = is_direct ? kOtherRing : new_ring;
   const DesignRole role = role_of_other_exchange(config);
   const auto add = [&](const char* name, std::string_view type, const std::string& flag) {
-    SettingValue value{.name = name, .change = other_exchange(draft, field, type, flag), .role = role, .group = name};
+    SettingValue value{.name = name, .change = other_exchange(draft, label, type, flag), .role = role, .group = name};
     if (!is_direct) value.relieves = {name_of(Limit::hub)};
     // Also try an all-reduce together with sums, in which each miner adds up its own results first.
     if (draft.has_shards() && type == "all_reduce") value.companions.push_back({{Setting::sums, "on"}});
     values.push_back(std::move(value));
   };
   add("ring", "all_reduce", /*flag=*/"");
-  // Offer only the ring if a new direct exchange is a trade-off. It stands for the others.
+  // If a new direct exchange is a trade-off, offer only the ring. Its lower bound lets the search skip a hopeless one.
   if (role != DesignRole::setting && !is_direct) {
     values.back().min_s_per_miner = least_time_in_ring(config);
     return;
@@ -274,10 +276,10 @@ SettingValues exchange_values(const Draft& draft) {
   if (!takes_mean || config.exchange.is_gossip() || !config.exchange.pattern.info().is_built_in) return values;
 
   // Try the hub alone, and with a guided queue.
-  const config::FieldOptions& field = config.exchange.is_direct() ? kHubForRing : kHub;
+  const config::FieldOptions& label = config.exchange.is_direct() ? kHubForRing : kHub;
   const NamedValues with_queue{{Setting::queue, "guided"}, {Setting::backups, "4"}, {Setting::heartbeats, "on"}};
   values.push_back({.name = kHubExchange,
-                    .change = other_exchange(draft, field, "hub"),
+                    .change = other_exchange(draft, label, "hub"),
                     .is_default = true,
                     .role = role_of_hub(config),
                     .companions = {NamedValues{}, with_queue},

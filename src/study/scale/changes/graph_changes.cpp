@@ -24,8 +24,9 @@ void state_bounds_of_topology(experiment::ExperimentConfig& config) {
   network::TopologyConfig topology = *graph_options->topology;
   topology.minimum_bandwidth_bps.reset();
   topology.maximum_latency_s.reset();
-  // Take the bounds over the used links of the topology. In the whole graph, they follow those that the config lists.
-  for (std::size_t index = graph_options->links.size(); index < used.size(); ++index) {
+  // Take the bounds over the used links of the topology. The graph has the config's own links first; skip these.
+  const std::size_t first_link_of_topology = graph_options->links.size();
+  for (std::size_t index = first_link_of_topology; index < used.size(); ++index) {
     if (!used[index]) continue;
     const network::GraphLinkConfig& link = graph.options.links[index];
     const double lowest_bps = topology.minimum_bandwidth_bps.value_or(link.bandwidth_bps);

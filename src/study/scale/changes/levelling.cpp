@@ -80,28 +80,31 @@ FieldLevels levels_of_field(const SameField& same, std::span<const Peer> peers) 
     list_weight = std::max(list_weight, peer->list_weight);
   }
 
-  // Add the elements that leave the field out. For a switch, such as a fault, they have the target: it is off.
-  // Otherwise they inherit the value of the network's link. Without one they have no limit, which nobody can buy.
-  const std::optional<double> inherited = field.kind() == Kind::becomes ? field.target : inherited_value(field, peers);
+  // Add the elements that leave the field out, with the value that they imply. A switch is then off, which is its
+  // target. Any other field has the value of the network's link; if that has none, these elements do not count.
+  const bool is_switch = field.kind() == Kind::becomes;
+  const std::optional<double> implied = is_switch ? field.target : inherited_value(field, peers);
   const bool is_left_out = total_weight < list_weight;
-  if (is_left_out && field.kind() != Kind::catches_up && inherited) {
-    values.emplace_back(*inherited, list_weight - total_weight);
+  const bool is_speed_or_cores = field.kind() == Kind::catches_up;  // These imply no value.
+  if (is_left_out && !is_speed_or_cores && implied) {
+    values.emplace_back(*implied, list_weight - total_weight);
     total_weight = list_weight;
   }
 
-  // Go from the worst value towards the best. The median is the value that passes half of the weight.
+  // Sum the weights of the values that are worse than the best, from the worst on. The median is the value at which
+  // the sum passes half of the total weight, or else the best.
   const auto is_worse = [&](double first, double second) { return is_worse_level(field, first, second); };
   std::ranges::sort(values, is_worse, &ValueAndWeight::first);
   const double best = values.back().first;
   double typical = best;
-  double passed_weight = 0;
+  double worse_weight = 0;
   for (const auto& [value, weight] : values) {
     if (!is_worse(value, best)) break;
-    const bool passes_half = 2 * passed_weight <= total_weight && 2 * (passed_weight + weight) > total_weight;
+    const bool passes_half = 2 * worse_weight <= total_weight && 2 * (worse_weight + weight) > total_weight;
     if (passes_half) typical = value;
-    passed_weight += weight;
+    worse_weight += weight;
   }
-  return {.typical = typical, .best = best, .are_most_below_best = 3 * passed_weight > 2 * total_weight};
+  return {.typical = typical, .best = best, .are_most_below_best = 3 * worse_weight > 2 * total_weight};
 }
 
 // Adds the changes for the elements whose value of one field is worse than the typical value, or than the best.

@@ -100,7 +100,8 @@ Change other_queue(const Draft& draft, QueueOrder order, const config::FieldOpti
   const std::string_view name = named_order->first;
   Change change = set_fields(field, {{"/protocol/dispatch/queue", name}});
 
-  // Put the keys that this queue does not use back to their defaults.
+  // Reset the keys that this queue does not use. One that sizes its chunks itself has no `chunk`, and any other has no
+  // `factor`. A shared one allows only the default of `steal`.
   const protocol::QueueProperties queue = protocol::properties_of(order);
   if (queue.sizes_chunks) {
     change = change + set_queue_key<std::uint64_t>("chunk", rules.chunk, 1);
@@ -109,8 +110,8 @@ Change other_queue(const Draft& draft, QueueOrder order, const config::FieldOpti
   }
   if (queue.is_shared) change = change + set_queue_key("steal", rules.steal, true);
 
-  // Turn probes on if they are the new queue's default, because a written queue keeps its own value. Beside heartbeats,
-  // they have no effect.
+  // Turn probes on if they are the new queue's default. The written queue's `probe` would otherwise stay in force.
+  // Skip this if the design has heartbeats, because probes then have no effect.
   const std::string_view chosen_heartbeats = draft.chosen(Setting::heartbeats);
   const bool has_heartbeats = chosen_heartbeats.empty() ? rules.heartbeat : chosen_heartbeats == "on";
   if (is_written && queue.probes_by_default && !has_heartbeats)
@@ -153,7 +154,7 @@ SettingValue queue_of_fixed_chunks(const Draft& draft, const char* name, QueueOr
                      .companions = {with_chunk("4 turns"), with_chunk("32 turns")},
                      .relieves = limits_of_imbalance(),
                      .group = Setting::chunk};
-  // Try one chunk for each core with backups, because it differs from a plain assignment mainly by these.
+  // Also try one chunk for each core, but only with backups. Without them, it is almost the same as no queue.
   if (order == QueueOrder::by_stake)
     queue.companions.push_back(with_further_value(with_chunk("1 turn"), {Setting::backups, "4"}));
   // If the user hands out single shards, try the queue without companions too.
@@ -252,11 +253,12 @@ SettingValues chunk_values(const Draft& draft) {
   add("1 turn", shards_of_core);
   add("4 turns", shards_of_core / 4);
 
-  // Bound the three finest sizes by the smallest chunk that can be simulated, or by 1 if the user has written that.
-  const double finest = has_single_chunks(draft.written()) ? 1 : draft.shards() / affordable_chunks(draft.written());
-  add("8 turns", std::max(finest, shards_of_core / 8));
-  add("32 turns", std::max(finest, shards_of_core / 32));
-  add("finest", finest);
+  // Small chunks are slow to simulate, so give the finer sizes a minimum. It is 1 if the user hands out single shards.
+  const double min_shards =
+      has_single_chunks(draft.written()) ? 1 : draft.shards() / affordable_chunks(draft.written());
+  add("8 turns", std::max(min_shards, shards_of_core / 8));
+  add("32 turns", std::max(min_shards, shards_of_core / 32));
+  add("finest", min_shards);
   return values;
 }
 

@@ -30,11 +30,14 @@ SettingValue many_retries(const Draft& draft) {
       .change = set_field(lost_work_field(), "/protocol/reassign", written, std::max(written, kRetries)),
       .is_default = has_faults};
   if (!has_faults) return retries;
-  // Make them a protection, which need not gain anything, if the config has no retries or loses work despite them.
+  // The retries are a protection, which need not gain anything, if the config has none or still loses work.
   retries.is_protection = written == 0 || draft.size().run.loss > 0;
-  // Otherwise count them as no change, because every fitted deadline comes with them. The winning design drops them
-  // again if they gain nothing.
-  retries.counted_changes = retries.is_protection ? 0.5 : 0;
+  if (retries.is_protection) {
+    retries.counted_changes = 0.5;
+  } else {
+    // Every fitted deadline brings these retries along, so they must not raise the gain that it needs.
+    retries.counted_changes = 0;
+  }
   return retries;
 }
 
@@ -75,8 +78,9 @@ SettingValues probe_values(const Draft& draft) {
           {.name = "on", .change = set_field(kProbe, "/protocol/dispatch/probe", rules->probe, true)}};
 }
 
-// Lists whether extra work, which is retries and the copies of a verification, is cut into pieces. Both values also set
-// `checkers`: its default follows `pieces`, but a stored config states it.
+// Lists whether extra work is cut into pieces. Extra work is retries, and the copies that a verification needs.
+// The default of `checkers` is "stake" with pieces, and "identity" without. A stored config has that key written out,
+// so both values must change it too.
 SettingValues piece_values(const Draft& draft) {
   static const config::FieldOptions kPieces{.relief =
                                                 config::becomes("", "extra work that is too large for its miner")};

@@ -46,8 +46,8 @@ std::vector<config::Override> scaled_distribution(const FieldChange& changed) {
   if (is_users_distribution) return {};  // Its options are unknown here.
   const config::ObjectDescription& options = *family.info(index).options;
 
-  // Scale a column of a file through its `divide_by`. Write the whole distribution, because the config may name this
-  // column only in a group's table.
+  // A distribution with `divide_by` reads a column of a file. Scale it through that divisor. Write the whole
+  // distribution, because the config may lack it as an object: a group's table can imply it.
   if (options.find("divide_by") != nullptr) {
     const config::Value* const written = distribution.find("divide_by");
     const double divisor = written != nullptr ? written->number() : 1;

@@ -142,8 +142,9 @@ double SettingMenu::required_gain(const ScaleDesign& design, const ScaleDesign& 
   for (const AppliedDesign::Entry& entry : apply(design).entries) {
     const SettingValue& value = entry.value;
     if (value.is_protection) {
-      // Subtract an added protection against rare faults, even if the start has it too. It need not gain anything.
-      if (!value.change.empty()) changes -= value.counted_changes;
+      // A protection against rare faults lowers the required gain. It does so even if the start has it too.
+      const bool is_added_to_written = !value.change.empty();
+      if (is_added_to_written) changes -= value.counted_changes;
     } else if (!has_value(start, entry)) {
       changes += value.counted_changes;
     }

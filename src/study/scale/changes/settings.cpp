@@ -57,7 +57,8 @@ const std::vector<SettingRow>& setting_table() {
 SettingValues described_values(const FieldChange& field) {
   using enum config::Relief::Kind;
   const bool costs_nothing = advice_kind_of({&field, 1}) == AdviceKind::design;
-  if (!costs_nothing || field.limit() == name_of(Limit::stake)) return {};
+  const bool is_weighting = field.limit() == name_of(Limit::stake);  // It has a row in the table.
+  if (!costs_nothing || is_weighting) return {};
   // A switch has one value, which turns its option off. A number has two: 10 and 1000 times better.
   if (field.kind() == becomes) return {{.name = "relieved", .change = {field}}};
   if (field.kind() != rises && field.kind() != falls) return {};

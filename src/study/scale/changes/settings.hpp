@@ -123,7 +123,8 @@ struct SettingRow {
 [[nodiscard]] std::vector<SettingRow> settings_of(const WrittenSize& size);
 
 /// Returns a change that sets these JSON pointers together. A null value, `{}`, removes its key.
-/// \param field is static, and only labels the change: config::becomes("", limit, caution).
+/// \param field is static, and only labels the change for the advice. Its relief is config::becomes("", limit,
+/// caution): the limit names the bottleneck that the change relieves, and the caution its drawback.
 [[nodiscard]] Change set_fields(const config::FieldOptions& field,
                                 std::initializer_list<std::pair<std::string_view, config::Value>> values);
 /// Returns a change of one field, which is empty if the config as written has that value.

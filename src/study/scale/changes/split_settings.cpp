@@ -65,9 +65,9 @@ Change without_mismatch(const ExperimentConfig& config) {
   if (ignores_speeds && has_unequal_speeds) {
     change = work_by_speed(allocation);
   } else if (ignores_speeds && allocation.has_policy() && has_unequal_stakes) {
-    change = equal_work(allocation);  // Equal machines need equal work.
+    change = equal_work(allocation);  // The speeds are equal here, so equal shares follow them.
   }
-  // Remove a policy too. It sets the weights last, so it may be the cause.
+  // Also remove a policy, which is a user's own scheduler. It overrides the weights, so it may cause the mismatch.
   if (allocation.has_policy()) change = change + set_fields(kNoPolicy, {{"/allocation/policy", "none"}});
   return change;
 }
@@ -111,16 +111,17 @@ Change batch_in_shards(const ExperimentConfig& config, double shards, const conf
 Change finer_synthetic_shards(const tasks::SyntheticTask::Options& task, std::uint64_t miners, std::uint64_t parts,
                               const config::FieldOptions& field) {
   constexpr double kMaxShards = 1e12;
-  constexpr double kManyBytes = 100;
+  constexpr double kMinBytesToRound = 100;
   const tasks::LengthRules rules = tasks::length_rules_of(task);
   if (!rules.work.is_constant() || !rules.size_bytes.is_constant()) return {};
   const std::uint64_t shards = tasks::shards_of(task, miners);
   if (static_cast<double>(shards) * static_cast<double>(parts) > kMaxShards) return {};
 
-  // Divide the work and the bytes of a shard. A shard has whole bytes, so give up if a small part has a fraction.
+  // Divide the work and the bytes of a shard.
   const double work = rules.work.constant() / static_cast<double>(parts);  // in seconds if the task has a shard time
   const double bytes = rules.size_bytes.constant() / static_cast<double>(parts);
-  if (bytes < kManyBytes && bytes != std::floor(bytes)) return {};
+  // A shard has whole bytes. Give up if rounding to them would notably change the size of a part.
+  if (bytes < kMinBytesToRound && bytes != std::floor(bytes)) return {};
 
   // Write the new values with the keys that the config uses.
   std::vector<config::Override> set;
@@ -185,8 +186,9 @@ SettingValues shards_of_batch(const ExperimentConfig& config) {
                        .counted_changes = 1 + static_cast<double>(values.size()) / 4,
                        .companions = {{{Setting::rounding, "D'Hondt"}}}};
     if (written) value.relieves = {name_of(Limit::hub), name_of(Limit::links)};
-    // If the batch has no shards yet, try the most shards with work by speed too.
-    if (!written && values.empty())
+    // If the batch has no shards yet, also try the first and largest number with shares that follow the speeds.
+    const bool has_most_shards = values.empty();
+    if (!written && has_most_shards)
       value.companions.push_back({{Setting::rounding, "D'Hondt"}, {Setting::weighting, "speed"}});
     values.push_back(std::move(value));
   }

@@ -101,9 +101,9 @@ SettingValues fitted_deadlines(const Draft& draft) {
   const bool has_retries = draft.has_shards() && draft.chosen(Setting::retries) == "8";
   // A new deadline without retries drops work, as a quorum does.
   const bool may_drop_work = !config.protocol.deadline_s && !has_retries;
-  // Under faults, make the usual deadline the default, and without heartbeats make each a protection. A rare crash may
-  // be in none of the runs.
+  // If a round can wait for lost work, the usual deadline is the default.
   const bool waits_for_lost_work = config.faults.can_lose() && !config.protocol.is_asynchronous();
+  // Without heartbeats, each deadline is then a protection: it need not gain, since a rare crash may be in no run.
   const bool is_protection = waits_for_lost_work && !config.protocol.has_heartbeats();
   SettingValues values;
   double counted_changes = 1;
@@ -116,7 +116,8 @@ SettingValues fitted_deadlines(const Draft& draft) {
                       .is_protection = is_protection,
                       .companions = {{{Setting::retries, "8"}}},
                       .fitted_to = FittedTo::round});
-    // Make the next, longer deadline lose a tie. The count of a protection is a bonus, and any other is a penalty.
+    // Make the next, longer deadline lose a tie. Counted changes are a bonus for a protection, so give it fewer. For
+    // any other value they are a penalty, so give it more.
     counted_changes += is_protection ? -kChangesOfNextLimit : kChangesOfNextLimit;
   }
   return values;
@@ -147,11 +148,11 @@ SettingValues deadline_values(const Draft& draft) {
   const experiment::ExperimentConfig& config = draft.written();
   const bool has_faults = config.faults.can_lose();
   SettingValues values = longer_values_of(draft, "/protocol/deadline");
-  // Offer no more in an asynchronous run, unless its deadline serves to notice lost work. Its rounds wait for no miner.
+  // Asynchronous rounds wait for no miner. So offer them only longer values, unless the deadline notices lost work.
   const bool notices_lost_work = has_faults && config.protocol.deadline_s;
   if (config.protocol.is_asynchronous() && !notices_lost_work) return values;
 
-  // Try the value under which updates arrive together with retries.
+  // The last value may be "long enough", which lets updates arrive where none did. Give it retries as its companion.
   if (!values.empty() && values.back().name == kLongEnough) values.back().companions = {{{Setting::retries, "8"}}};
   if (!has_faults) values.push_back(no_deadline(draft));
   const SettingValues fitted = fitted_deadlines(draft);
@@ -176,7 +177,7 @@ SettingValues longest_retry_values(const Draft& draft) {
   const std::optional<double> deadline_rounds = rounds_of_deadline(draft);
   const double deadline = deadline_rounds.value_or(deadline_s);
 
-  // Add bounds of four deadlines and of one. A bound alone loses more work, so retries are its companion.
+  // Add bounds of four deadlines and of one. A bound makes assignments expire sooner, so retries are its companion.
   double counted_changes = 1;
   for (const int deadlines : {4, 1}) {
     const FieldChange bound{.path = config::pointer_tokens(kPointer),
