@@ -82,16 +82,17 @@ Screened Climb::best_of(const Screened& best, const std::vector<ScaleDesign>& ot
 
 Screened Climb::with_best_values(const Screened& from) {
   // Screen each neighbour, which has another value of one setting, and take the best. `tried` has the best first.
-  const std::vector<ScreenedNeighbour> tried = screening_.screen_neighbours(from, start_, {DesignRole::setting, role_});
+  const RoleRange allowed_roles{.first = DesignRole::setting, .last = role_};
+  const std::vector<ScreenedNeighbour> tried = screening_.screen_neighbours(from, start_, allowed_roles);
   std::vector<Screened> results;
   for (const auto& [neighbour, result] : tried) results.push_back(result);
   Screened best = best_of(from, std::move(results));
 
-  // Then try to add to `best` the best value of each setting that has gained alone.
+  // Then combine `best` with the other neighbours that have gained, with only the best one for each setting.
   std::set<SettingKey> added_settings;
   for (const auto& [neighbour, result] : tried) {
     if (result.penalised_time >= from.penalised_time) continue;
-    const SettingKey& changed_setting = neighbour.step.front().setting;
+    const SettingKey& changed_setting = neighbour.step.front().setting;  // Further values only accompany this one.
     const bool is_best_of_setting = added_settings.insert(changed_setting).second;
     if (!is_best_of_setting) continue;
     const std::optional<ScaleDesign> combined = screening_.menu(from.design.nodes)->with(best.design, neighbour.step);
@@ -120,7 +121,8 @@ Screened Climb::at_best_size(const Screened& from) {
   constexpr double kMaxGainOfFewerNodes = 2;
   Screened best = from;
   const auto screen_size = [&](std::uint64_t nodes) {
-    // Skip a size that is twice as slow even at full efficiency. A smaller penalty for nodes cannot make up for that.
+    // Skip a size that takes twice the best time even at full efficiency. Fewer nodes lower the penalised time, but
+    // by less than that.
     if (screening_.min_effective_time(nodes) > kMaxGainOfFewerNodes * best.effective_time) return Screened{};
     return screening_.screen(resized(from.design, nodes), start_);
   };

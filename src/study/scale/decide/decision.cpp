@@ -75,8 +75,10 @@ void add_figures_of_promise(const Promise& promise, const experiment::Experiment
   for (const Probe& run : runs) line.run_s = std::max(line.run_s, run.time_s);
   line.missed_fault = fault_event_after(config.faults, line.run_s);
 
-  // Add the figures that only some configs have. An asynchronous round has too few updates for an idle share.
+  // Leave out the share of idle miners if the run is asynchronous, because its rounds have only a few updates.
   if (!config.protocol.is_asynchronous()) line.idle_share = mean_of_runs(runs, idle_share);
+
+  // Add the figures that only some configs have.
   if (runs.front().cost) line.cost = mean_of_runs(runs, &Probe::cost);
   const bool trains_model = runs.front().measure != experiment::Measure::time;
   if (trains_model) line.quality = mean_of_runs(runs, &Probe::quality);
@@ -93,8 +95,8 @@ class DecisionSearch {
     const Winner& decided = winners.decision;
     evaluator_.progress().begin(SearchStage::advice);
 
-    // Describe the three winners, and confirm their settings as advice, side by side. `own` is the main line, which
-    // keeps the user's own machines and job.
+    // Describe the three winners, and confirm their settings as advice. `decision.own` is the main line of the answer,
+    // which keeps the user's own machines and job.
     DecisionWithAdvice found;
     Decision& decision = found.decision;
     together({
@@ -108,6 +110,7 @@ class DecisionSearch {
     decision.has_quorum = scorer_.has_quorum();
     decision.has_regions = !study_.base().network.make()->places().empty();
     decision.max_rounds = evaluator_.rounds(Length::whole);
+    // Note the `stop_when` that a target accuracy puts in place of the written one.
     if (study_.options().target_accuracy) decision.stop_when = base_of_size(study_, evaluator_.largest()).stop_when;
     if (!decision.own) {
       // No design has won. Note whether late ratings explain that.
@@ -128,7 +131,7 @@ class DecisionSearch {
   // Runs the winner's settings at any size, under the seeds of the curve. Returns no runs if they cannot run there.
   [[nodiscard]] std::vector<Probe> on_curve(const Winner& winner, std::uint64_t nodes) {
     if (nodes == winner.design.nodes) {
-      // Reuse the runs of the promise if the network is large.
+      // A network with a miniature is slow to simulate, so reuse the runs of its promise.
       if (evaluator_.has_miniature(nodes)) return winner.promise.runs;
       return evaluator_.on_curve(nodes, winner.promise.change);
     }
@@ -264,12 +267,14 @@ class DecisionSearch {
     for (const std::uint64_t nodes : study_.sizes()) all.push_back(resized(best_settings, nodes));
     all.push_back(resized(hardware.design, evaluator_.largest()));
 
-    // In a large study, keep only the winners themselves. Otherwise add the best trade-off with more hardware.
+    // The runs of a large study are slow, so keep only the two winners themselves.
     if (is_large(study_)) {
       std::erase_if(all,
                     [&](const ScaleDesign& design) { return design != decided.design && design != hardware.design; });
       return all;
     }
+
+    // Add the best trade-off that gains over the winner with more hardware.
     const std::optional<ScaleDesign> trade_off = best_trade_off(designs_, hardware);
     if (trade_off) all.push_back(*trade_off);
     return all;

@@ -53,7 +53,7 @@ Screened at_best_listed_size(Screening& screening, const ScaleDesign& start) {
 
 // Whether a design misses the target although it loses no work. No setting can then bring it there.
 bool cannot_reach_target(Screening& screening, const ScaleDesign& design) {
-  const Screened result = screening.screen(design, design);
+  const Screened result = screening.screen(design, /*start=*/design);
   const bool misses_target = screening.scorer().has_target() && !result.is_usable();
   return misses_target && mean_of_runs(result.runs, &Probe::loss) == 0;
 }
@@ -92,25 +92,27 @@ ScaleDesign with_values_keeping_job(SettingMenu& menu, const ScaleDesign& design
 
 // Lists the designs from which the climb with hardware may begin. Each has all hardware at once, because one limit can
 // hide another.
-std::vector<ScaleDesign> with_all_hardware(Screening& screening, const ScaleDesign& plain) {
-  SettingMenu& menu = *screening.menu(plain.nodes);
+std::vector<ScaleDesign> with_all_hardware(Screening& screening, const ScaleDesign& without_hardware) {
+  SettingMenu& menu = *screening.menu(without_hardware.nodes);
   // Begin with a star, unless the user has written a tree.
   const bool has_written_tree = screening.study().base().exchange.is_tree();
-  ScaleDesign star = plain;
+  ScaleDesign star = without_hardware;
   if (!has_written_tree) star = with_values_keeping_job(menu, star, {{Setting::exchange, kHubExchange}});
 
-  // Give the star the most of all hardware but aggregators. The tree gets these too, and allows no queue.
-  NamedValues tree_values{{Setting::queue, "none"}};
-  for (const NamedValue& value : menu.most_hardware(plain)) {
+  // Give the star the most hardware of each kind. Set aside the value of the exchange, which adds aggregators.
+  NamedValues tree_values{{Setting::queue, "none"}};  // A tree allows no queue.
+  for (const NamedValue& value : menu.most_hardware(without_hardware)) {
     if (value.setting == Setting::exchange) {
       tree_values.push_back(value);
     } else {
       star = with_values_keeping_job(menu, star, {value});
     }
   }
+  // The tree has the hardware of the star, and the aggregators.
   const ScaleDesign tree = with_values_keeping_job(menu, star, tree_values);
 
-  // Return both, each also with work by speed. Add the star with a queue, because servers may pay only with a queue.
+  // Return the star and the tree, each also with work by speed. More servers may gain only with a queue, so add the
+  // star with a queue too.
   const NamedValues queue{{Setting::queue, "guided"}, {Setting::backups, "4"}, {Setting::heartbeats, "on"}};
   const NamedValues by_speed{{Setting::rounding, "D'Hondt"}, {Setting::weighting, "speed"}};
   return {with_values_keeping_job(menu, star, queue), star, with_values_keeping_job(menu, star, by_speed), tree,
@@ -119,12 +121,13 @@ std::vector<ScaleDesign> with_all_hardware(Screening& screening, const ScaleDesi
 
 // Adds hardware to the end of a climb, at its size and at the largest one. Returns an empty result if that gains
 // little.
-ClimbResult climb_with_hardware(Screening& screening, const ClimbResult& plain) {
-  // Collect the designs to begin with. Skip a size whose miners are so busy that hardware cannot gain enough.
+ClimbResult climb_with_hardware(Screening& screening, const ClimbResult& without_hardware) {
+  // Collect the designs to begin with.
   std::vector<ScaleDesign> firsts;
-  for (const std::uint64_t nodes : std::set{plain.end.design.nodes, screening.largest()}) {
+  for (const std::uint64_t nodes : std::set{without_hardware.end.design.nodes, screening.largest()}) {
     if (screening.menu(nodes) == nullptr) continue;  // The size cannot be run.
-    const ScaleDesign design = resized(plain.end.design, nodes);
+    const ScaleDesign design = resized(without_hardware.end.design, nodes);
+    // More hardware can at best keep all miners busy. Require that this would earn a further line of the answer.
     const double max_gain = screening.scorer().max_gain(screening.screen(design).runs);
     if (max_gain >= kGainOfFurtherLine)
       std::ranges::copy(with_all_hardware(screening, design), std::back_inserter(firsts));
@@ -133,10 +136,10 @@ ClimbResult climb_with_hardware(Screening& screening, const ClimbResult& plain) 
 
   // Climb from the best of them, if it gains as much as one change must.
   const std::vector<Screened> results =
-      map_together(firsts, [&](const ScaleDesign& first) { return screening.screen(first, plain.start); });
+      map_together(firsts, [&](const ScaleDesign& first) { return screening.screen(first, without_hardware.start); });
   const Screened best = std::ranges::min(results, {}, &Screened::penalised_time);
-  if (kGainPerChange * best.effective_time >= plain.end.effective_time) return {};
-  return climb_along(screening, {.start = plain.start, .first = best.design}, DesignRole::hardware);
+  if (kGainPerChange * best.effective_time >= without_hardware.end.effective_time) return {};
+  return climb_along(screening, {.start = without_hardware.start, .first = best.design}, DesignRole::hardware);
 }
 
 // Reduces a design to its *kind*: its size, and its changes of the settings that affect a network most.
@@ -243,19 +246,19 @@ std::vector<StandardBase> bases_with_hardware(const std::vector<ClimbResult>& cl
 
 std::vector<Screened> finalists_of(Screening& screening, const std::vector<ClimbResult>& climbs, DesignRole role) {
   const std::vector<Screened> ranked = ranked_designs(screening, climbs, role);
-  FinalistList field{screening, role};
-  field.add(best_of_each_kind(screening, ranked));
-  field.add(ends_of(climbs));
-  field.add(best_where(screening, ranked, is_as_written));
-  field.add(best_where(screening, ranked, &AppliedDesign::has_queue));
+  FinalistList finalists{screening, role};
+  finalists.add(best_of_each_kind(screening, ranked));
+  finalists.add(ends_of(climbs));
+  finalists.add(best_where(screening, ranked, is_as_written));
+  finalists.add(best_where(screening, ranked, &AppliedDesign::has_queue));
   if (role == DesignRole::hardware) {
     // Add a plain star, because a queue or a tree may not fit into the memory at the real size.
-    field.add(best_where(screening, ranked, is_plain_star));
-    field.add(standard_designs(screening, bases_with_hardware(climbs, ranked), role));
+    finalists.add(best_where(screening, ranked, is_plain_star));
+    finalists.add(standard_designs(screening, bases_with_hardware(climbs, ranked), role));
   } else {
-    field.add(standard_designs(screening, bases_among_sizes(screening, ranked), role));
+    finalists.add(standard_designs(screening, bases_among_sizes(screening, ranked), role));
   }
-  return field.best_first();
+  return finalists.best_first();
 }
 
 }  // namespace

@@ -21,7 +21,7 @@ bool is_of_time(const Harm& harm) {
 }
 
 // Lists the figures other than the time in which `runs` are clearly worse than `rival`.
-// Both have the same size and seeds.
+// Both have the same size and seeds, as RivalKind::unchanged requires.
 std::vector<Harm> harms_beside_time(std::span<const Probe> runs, std::span<const Probe> rival) {
   std::vector<Harm> harms = harms_of(figures_of_probes(runs), figures_of_probes(rival), RivalKind::unchanged);
   std::erase_if(harms, is_of_time);

@@ -37,6 +37,8 @@ Screened screen_on_base(Screening& screening, const NamedValues& values, const S
   const double required_gain_of_base = menu->required_gain(protected_base, base.start);
   const double max_required_gain = required_gain_of_base * std::pow(kGainPerChange, kMaxCountedChanges);
   result.penalised_time = std::min(result.penalised_time, result.effective_time * max_required_gain);
+
+  // Add the penalty of the start itself, so that bases with different starts can be compared.
   result.penalised_time *= required_gain_of_start(base.start);
   return result;
 }

@@ -54,7 +54,7 @@ std::optional<Screened> race_among(Designs& designs, std::vector<Screened> field
   }
 }
 
-// Whether faults have struck the first lap of the winner. \param entrant the winner, as it races.
+// Whether faults have struck the winner under the seeds of a whole first lap. \param entrant the winner, as it races.
 bool has_shown_effect_of_faults(Designs& designs, const Screened& winner, const Entrant& entrant) {
   const auto is_struck = [](const Probe& run) { return has_observed_faults({&run, 1}); };
   // A large network races under few seeds, so also require that faults have struck each run of its miniature.
@@ -73,24 +73,27 @@ std::optional<Screened> without_change(Designs& designs, const Screened& winner,
   Screened simpler = designs.screen(design);
   if (!simpler.is_usable()) return std::nullopt;
 
-  // Require the usual gain of the change. A *protection* against faults may be an exception.
-  Entrant with_change = entrant_of(designs, winner, kGainPerChange, rounds);
-  Entrant as_written = entrant_of(designs, simpler, kNoRequiredGain, rounds);
+  // To stay, the change must gain kGainPerChange over the simpler design.
+  Entrant with_value = entrant_of(designs, winner, kGainPerChange, rounds);
+  Entrant without_value = entrant_of(designs, simpler, kNoRequiredGain, rounds);
+
+  // Treat a protection against faults, such as retries or a deadline, by rules of its own.
   const SettingValue& value = entry.value;
   const bool is_protective_deadline = value.is_protection && value.fitted_to == FittedTo::round;
-  if (is_protective_deadline && has_shown_effect_of_faults(designs, winner, with_change)) {
-    // The runs show what the deadline is worth, so it must gain like any change. Race with full laps.
-    with_change.seeds_of_lap = kSeedsOfLap;
-    as_written.seeds_of_lap = kSeedsOfLap;
+  if (is_protective_deadline && has_shown_effect_of_faults(designs, winner, with_value)) {
+    // Faults have struck, so the race can measure the gain of the deadline. Keep its required gain, and use all seeds
+    // of a lap whatever the budget.
+    with_value.seeds_of_lap = kSeedsOfLap;
+    without_value.seeds_of_lap = kSeedsOfLap;
   } else if (value.is_protection) {
-    // The runs may lack the faults, so the protection stays even if it is a little slower.
-    with_change.required_gain = std::pow(kGainPerChange, -value.counted_changes);
+    // The runs may lack the faults. Require a gain below 1, so that the protection stays even if it is a little slower.
+    with_value.required_gain = std::pow(kGainPerChange, -value.counted_changes);
   }
 
   // Race the two, unless the simpler design has clearly lost in its screening.
-  if (has_lost_screening(as_written, with_change, designs.scorer())) return std::nullopt;
+  if (has_lost_screening(without_value, with_value, designs.scorer())) return std::nullopt;
   constexpr std::size_t kIndexOfSimpler = 1;
-  const bool simpler_wins = race(std::array{with_change, as_written}, designs.scorer()) == kIndexOfSimpler;
+  const bool simpler_wins = race(std::array{with_value, without_value}, designs.scorer()) == kIndexOfSimpler;
   if (!simpler_wins || designs.is_vetoed(design)) return std::nullopt;
   return simpler;
 }
