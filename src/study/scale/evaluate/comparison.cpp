@@ -41,7 +41,9 @@ std::optional<Probe> Comparison::run(const Change& change) const {
 double Comparison::gain(const Change& change) const {
   const std::optional<Probe> before = evaluator_->first_run(nodes_, {}, length_, fidelity_);
   const std::optional<Probe> after = evaluator_->first_run(nodes_, change, length_, fidelity_);
-  if (!before || !after || !has_not_failed(*before, *after)) return 0;
+  if (!before || !after) return 0;
+  const bool has_good_outcome = has_not_failed(*before, *after);
+  if (!has_good_outcome) return 0;
   const std::array pair{ProbePair{*before, *after}};
   if (loses_work(pair)) return 0;
   // Reject a new design that gives a worse model. Only runs with the config's rounds can show that.
@@ -92,8 +94,8 @@ double Comparison::saved_share(const Change& change, const Change& complete) con
 }
 
 std::optional<FieldChange> Comparison::lengthened(FieldChange time_limit) const {
-  // round_number() turns a step into a value of the series 1, 1.25, ..., in which ten steps are a factor of ten.
-  constexpr int kMaxAddedSteps = 40;
+  // The values come from the series of round numbers 1, 1.25, ..., 10, 12.5, ... A *step* is an index into it.
+  constexpr int kMaxAddedSteps = 40;  // Ten steps are a factor of ten.
   if (!is_stalled() || time_limit.current <= 0) return std::nullopt;
 
   // Test whether the longest value helps at all.

@@ -55,7 +55,8 @@ Sample sample_of_promise(Promise& promise, const Scorer& scorer) {
   const Estimator of_positive_mean{FigureKind::plain, {0, INFINITY}};
   promise.time_s = estimate_figure(of_positive_mean, times_s);
 
-  // Give each run as its margin how far it stays below 125 % of the mean. The judge tests the interval of the margins.
+  // Let the judge test that the interval of the time ends below 125 % of the mean. It tests whether the interval of
+  // the *margins* is above 0, so the margin of a run is that bound minus its time.
   Sample sample;
   const double mean_s = promise.time_s.value;
   Constraint is_narrow{.holds = true, .slack = kMaxRelativeWidth * mean_s};
@@ -71,7 +72,7 @@ Sample sample_of_promise(Promise& promise, const Scorer& scorer) {
   const bool needs_more = is_imprecise(promise.time_s) && can_afford_more;
   if (needs_more) sample.min_seeds = seeds + 1;
 
-  // Let a missed target count only when no more seeds are asked for.
+  // Require that all runs reach the target, but only in the last sample, which asks for no more seeds.
   const bool misses_target = scorer.has_target() && promise.reached != seeds;
   sample.constraints = {is_narrow, Constraint{.holds = needs_more || !misses_target}};
   return sample;
@@ -80,7 +81,9 @@ Sample sample_of_promise(Promise& promise, const Scorer& scorer) {
 // Gives a promise the figures that differ in its longer runs, and lowers its ruling if the time is among them.
 void note_drift_of_promise(const LongRun& longer, Promise& promise) {
   promise.long_run_loss = longer.differing_value(longer.path_of_lost_work());
-  // Compare their time with the promise. differing_value() has compared it only with short runs under other seeds.
+
+  // The longer runs have a differing time if they differ from their own short runs. These have other seeds than the
+  // promise, so compare that time with the promise too.
   const FigureEstimate& time_s = promise.time_s;
   const double later_s = longer.differing_value("round_s").value_or(time_s.value);
   const bool differs_notably = std::abs(later_s - time_s.value) > kNotableDrift * time_s.value;
@@ -108,6 +111,7 @@ Sample sample_of_advice(const std::vector<ProbePair>& pairs, const Change& chang
   } else {
     does_harm = gives_up_sooner(pairs);
   }
+  // best_aim() returns an aim, and the constraint that the change achieves it.
   Sample sample{.constraints = {best_aim(pairs).second, Constraint{.holds = !does_harm}}};
   for (const ProbePair& pair : pairs) sample.runs.push_back(pair.second.facts);
   // Ask for all seeds if the loss varies. A time limit or a quorum may cut off much work only under a rare seed.
@@ -187,7 +191,8 @@ class Evaluator::ChangeTest final : public CandidateSource {
         field.target = round_number(step_at_most(2 * field.target));
       } else {
         // Lengthen the limit by as much as the slower hardware lengthens all times.
-        field.target = with_margin(PlanGoal::least, field.target);
+        constexpr PlanGoal kLengthening = PlanGoal::least;
+        field.target = with_margin(kLengthening, field.target);
       }
     }
     return true;
@@ -214,7 +219,7 @@ Promise Evaluator::promise(std::uint64_t nodes, Change change) {
   if (!first) return promise;
   promise.extent = extent_of_confirmation(nodes, promise.change, Length::whole);
 
-  // Estimate a whole run from the short one, to count its messages. With `keeps_rounds_`, that one is whole already.
+  // To count the messages of a whole run, give the first run all rounds. With `keeps_rounds_`, it was not shortened.
   Probe whole_run = *first;
   if (!keeps_rounds_) whole_run.rounds = static_cast<double>(promise.extent.rounds);
 
@@ -260,10 +265,12 @@ bool Evaluator::keeps_gain(std::uint64_t nodes, const Change& change, Remedy& re
   }
   if (has_tested_warm_up(before) && has_tested_warm_up(after)) return true;
 
-  // The longer runs are missing or too short. Accept the gain if the study has a target, or if the start of a run
-  // decides the figures neither without nor with the change.
+  // The longer runs are missing or too short. Accept the gain if the study has a target.
   const Probe unchanged = first_run(nodes, {}, Length::written).value_or(Probe{});
-  if (unchanged.target_figure) return true;
+  const bool has_target = unchanged.target_figure.has_value();
+  if (has_target) return true;
+
+  // Reject it if the start of a run decides its figures, with or without the change. More rounds would alter them.
   if (unchanged.is_decided_by_start) return false;
   const Probe changed = first_run(nodes, change, Length::written).value_or(unchanged);
   return !changed.is_decided_by_start;
@@ -291,8 +298,9 @@ std::optional<Remedy> Evaluator::confirm(std::uint64_t nodes, Change& change, Ev
   // Scale the messages of the first run to these rounds.
   const double messages =
       messages_of(*first) * static_cast<double>(extent.rounds) / static_cast<double>(rounds(Length::written));
-  // Let the judge add seeds only for Evidence::longer_runs. With 0, it keeps to those of `extent`.
-  const std::uint64_t max_seeds = evidence == Evidence::longer_runs ? kMaxNewSeeds : 0;
+  // Let the judge add seeds to those of `extent` only in the thorough test, which also has longer runs.
+  constexpr std::uint64_t kNoAddedSeeds = 0;
+  const std::uint64_t max_seeds = evidence == Evidence::longer_runs ? kMaxNewSeeds : kNoAddedSeeds;
 
   // Let the judge rule. `tested` keeps the runs of its last sample.
   ChangeTest test{*this, nodes, change, extent.seeds, messages, max_seeds};
@@ -305,18 +313,19 @@ std::optional<Remedy> Evaluator::confirm(std::uint64_t nodes, Change& change, Ev
   };
   const Ruling ruling = test.decide(measure);
 
-  // Reject an advice that may hold only by chance, unless the test was allowed too few seeds to decide. The rulings
-  // are ordered from the worst to the best.
+  // Reject a ruling that is too weak. The rulings are ordered, and `by_chance` is weaker than `rare_fault`.
+  // Accept `by_chance` only if the test was allowed too few seeds to decide.
   const bool has_few_seeds = test.rules().max_seeds < kMaxNewSeeds;
   const Ruling min_ruling = has_few_seeds ? Ruling::by_chance : Ruling::rare_fault;
   if (ruling < min_ruling) return std::nullopt;
 
   Remedy remedy = remedy_of_means(tested, nodes);
   remedy.check->new_seeds = has_one_seed ? 0 : tested.size();
-  // Test whether the gain lasts in longer runs. Do so for an unconfirmed advice too, because its figures are shown.
-  bool lasts = !has_one_seed;
-  if (lasts && evidence == Evidence::longer_runs) lasts = keeps_gain(nodes, change, remedy);
-  remedy.check->is_confirmed = lasts && ruling == Ruling::confirmed;
+  // An advice is confirmed only under new seeds, and only if its gain lasts in the longer runs that are asked for.
+  // Make these whatever the ruling, because `remedy` shows their figures.
+  bool may_be_confirmed = !has_one_seed;
+  if (may_be_confirmed && evidence == Evidence::longer_runs) may_be_confirmed = keeps_gain(nodes, change, remedy);
+  remedy.check->is_confirmed = may_be_confirmed && ruling == Ruling::confirmed;
   remedy.set = overrides_of(change);
   // Ask for the first seed again, because the test may have lengthened the time limits of the change.
   add_first_seed({*base, first_run(nodes, change, Length::written).value_or(*base)}, remedy);

@@ -42,7 +42,8 @@ Change cause_of_messages(const AppliedDesign& applied) {
 
 SettingMenu* Designs::menu(std::uint64_t nodes) {
   if (menus_.contains(nodes)) return &menus_.at(nodes);
-  // Build the menu from one run of the size as written. For a large listed size, reuse the run of the scaling curve.
+  // Build the menu from one run of the size as written. A listed size has a run of the written length already, from
+  // the scaling curve. If the size is large, take that one instead of simulating a shorter one.
   const bool uses_curve = evaluator_.has_miniature(nodes) && std::ranges::count(study().sizes(), nodes) > 0;
   const std::optional<Probe> run = evaluator_.first_run(nodes, {}, uses_curve ? Length::written : Length::screening);
   if (!run) return nullptr;
@@ -57,7 +58,7 @@ std::optional<double> Designs::time_to_fit_s(const ScaleDesign& design, FittedTo
   constexpr double kSilencesOfRound = 6;
   const AppliedDesign& values = applied(design);
   if (fitted_to == FittedTo::validators) return evaluator_.time_of_validators_s(design.nodes, values.change);
-  // A limit on how long a miner may be silent is fitted to a sixth of a round. With heartbeats, a deadline is one.
+  // With heartbeats, a deadline limits only how long a miner may be silent. Fit any such limit to a sixth of a round.
   const bool limits_silence = fitted_to == FittedTo::silence || values.has_heartbeats;
   const double share_of_round = limits_silence ? 1 / kSilencesOfRound : 1;
   return evaluator_.time_of_work_s(design.nodes, values.change, share_of_round, fidelity);

@@ -88,18 +88,19 @@ Evaluator::Evaluator(const ScaleStudy& study, Probes& probes, std::uint64_t larg
   const std::optional<Probe> miniature = first_run(largest, {}, Length::written, Fidelity::miniature);
   choose_short_runs(miniature.value_or(*base));
 
-  // Screen and race with all rounds if a run stops by itself. Set this last, so that choose_short_runs() can still
-  // shorten Length::timing.
+  // A run with a target or `stop_when` stops by itself, so screen and race it with all rounds. This must follow
+  // choose_short_runs(), which does not lower `timing_rounds_` once the flag is set.
   if (scorer_.has_target() || study.base().stop_when) keeps_rounds_ = true;
 }
 
 // Sets `has_slow_runs_`, and lowers `timing_rounds_` to as few rounds as can stand for the whole run `base`.
 void Evaluator::choose_short_runs(const Probe& base) {
-  constexpr double kMessagesOfGuidedMiner = 24;
-  constexpr std::uint64_t kMinUnlikeRounds = 5;
-  // Estimate the messages of a round as written, or with a queue if that has more. For a queue, count a request and
-  // a response for each shard, but no more than a guided queue needs.
-  const double messages_of_queue = std::min(2 * base.shards, kMessagesOfGuidedMiner * static_cast<double>(largest_));
+  constexpr double kMessagesOfGuidedMiner = 24;  // of one miner in a round with the queue `guided`
+  constexpr std::uint64_t kMinUnlikeRounds = 5;  // if the rounds may differ from each other
+  // Estimate the messages of a round. The search may add a queue, so count those of a queue if they are more.
+  const double messages_of_single_shards = 2 * base.shards;  // a request and a response for each shard
+  const double messages_of_guided_queue = kMessagesOfGuidedMiner * static_cast<double>(largest_);
+  const double messages_of_queue = std::min(messages_of_single_shards, messages_of_guided_queue);
   const double messages = std::max(base.messages, messages_of_queue);
   has_slow_runs_ = trains_model_ || messages * base.rounds.value_or(1) > kMessagesOfScreening;
 
@@ -133,7 +134,7 @@ double Evaluator::messages_of_round(std::uint64_t nodes, const Change& change) {
   return first ? first->messages : 0;
 }
 
-// Returns how many of the first rounds stand for a whole run, but at least the affordable ones.
+// Returns the fewest rounds that can stand for a whole run, but no fewer than `affordable`.
 std::uint64_t Evaluator::fewest_rounds(std::uint64_t nodes, const Change& change, std::uint64_t affordable) {
   constexpr double kMaxRatioOfTimes = 1.05;
   // Keep all rounds if the config has prices, because a cost is that of a whole run. Keep them under faults too, which
@@ -211,8 +212,8 @@ std::optional<Probe> Evaluator::first_run(std::uint64_t nodes, const Change& cha
   return try_seeds(nodes, change, first_seed).front();
 }
 
-// Whether all seeds give the same result. The config does not tell, because a run may draw lots, for example among
-// miners that are free at once. So this looks at a run, first of the cheap miniature.
+// Whether all seeds give the same result. Only a run can tell, because it may draw lots that the config does not show,
+// for example among miners that are free at once. The miniature is asked first, because it is cheap.
 bool Evaluator::is_exact(std::uint64_t nodes, const Change& change, Fidelity fidelity) {
   const auto has_no_draws = [&](Fidelity network) {
     const std::optional<Probe> first = first_run(nodes, change, Length::screening, network);
@@ -250,7 +251,7 @@ std::vector<std::optional<Probe>> Evaluator::try_seeds(std::uint64_t nodes, cons
 // Returns a run for each seed, or none if one fails.
 std::vector<Probe> Evaluator::run(std::uint64_t nodes, const Change& change, Extent extent) {
   const std::uint64_t wanted_seeds = extent.seeds.count;
-  // Simulate one seed only, if the study gives a network of the simulated size no more.
+  // The study gives larger networks fewer seeds. If it gives a network of the simulated size only one, keep to that.
   const std::uint64_t miners = probes_.simulated_miners({.nodes = nodes, .fidelity = extent.fidelity});
   if (study_.repetitions(miners) == 1) extent.seeds.count = 1;
   std::vector<Probe> runs;
@@ -315,12 +316,12 @@ std::vector<config::Override> Evaluator::made_calm(Change change, std::uint64_t 
     if (has_stragglers) set.push_back({{"miners", std::to_string(group), "slowdown"}, "none"});
   }
 
-  // Let the silent validators answer. Make them lazy, which takes no time; without ratings, only honest is possible.
-  const char* const answering = ratings_of(study_.base()) ? "lazy" : "honest";
+  // Let the silent validators answer. The behavior "lazy" rates in no time, but it needs a consensus with ratings.
+  const char* const answering_behavior = ratings_of(study_.base()) ? "lazy" : "honest";
   const auto& validators = study_.base().validators;
   for (std::size_t group = 0; group < validators.size(); ++group) {
     const bool is_silent = validators[group].behavior.make()->voting() == consensus::VotingBehavior::silent;
-    if (is_silent) set.push_back({{"validators", std::to_string(group), "behavior"}, answering});
+    if (is_silent) set.push_back({{"validators", std::to_string(group), "behavior"}, answering_behavior});
   }
   return set;
 }
@@ -340,10 +341,11 @@ std::optional<Probe> Evaluator::calm_run(std::uint64_t nodes, const std::vector<
   return probes_.run(request);
 }
 
-// Returns the longer of two round trips and the coordinator's time for one message of each miner. With two round trips,
-// a time limit of 1.5 times the result still holds if all latencies double.
+// Returns the shortest time to which a time limit may be fitted.
 double Evaluator::shortest_wait_s(std::uint64_t nodes, const Probe& calm) const {
+  // The coordinator must have the time to handle one message of each miner.
   const double all_messages_s = static_cast<double>(nodes) * study_.base().protocol.message_time_s.value_or(0);
+  // Allow two round trips, so that a time limit of 1.5 times the result still holds if all latencies double.
   return std::max(2 * calm.round_trip_s, all_messages_s);
 }
 
@@ -362,7 +364,7 @@ std::optional<double> Evaluator::time_of_work_s(std::uint64_t nodes, const Chang
 
 std::optional<double> Evaluator::time_of_validators_s(std::uint64_t nodes, const Change& change) {
   const std::optional<consensus::RatingOptions> ratings = ratings_of(study_.base());
-  // An asynchronous epoch has other updates to rate than that of the synchronous run below.
+  // A calm run is always synchronous, so it cannot tell how long the ratings of an asynchronous epoch take.
   if (ratings && study_.base().protocol.is_asynchronous()) return std::nullopt;
   const std::uint64_t rounds_of_epoch = ratings ? ratings->rounds_per_epoch : 1;
   std::vector<config::Override> set = made_calm(change, rounds_of_epoch);
@@ -416,8 +418,8 @@ std::uint64_t Evaluator::rounds_of_race(std::span<const SizedChange> field) {
     wanted = count_within(max_messages, messages, min_rounds, max_rounds);
   }
 
-  // If any entrant has a miniature, use the rounds that the budget allows instead, or more if a miniature needs them
-  // to stand for a whole run.
+  // An entrant with a miniature is slow to simulate. If there is one, lower the rounds to the budget, but only as far
+  // as they still stand for a whole run of each such entrant.
   const std::uint64_t affordable = count_within(budget().of_sample(), kSeedsOfLap * messages, 1, wanted);
   std::uint64_t needed_by_miniatures = 0;
   for (const auto& [nodes, change] : field) {

@@ -23,12 +23,12 @@ namespace {
 constexpr std::uint64_t kDefaultMiniature = 400;
 constexpr std::uint64_t kMinShrinkage = 2;
 
-// Whether the number of shards can shrink.
+// Whether the number of shards can shrink. It cannot if it follows from a log of lengths, with one row for each shard.
 bool has_countable_shards(const tasks::SyntheticTask::Options& task) {
   const bool has_drawn_times = task.shard_time_s && !task.shard_time_s->is_constant();
   const bool has_drawn_lengths = task.work_distribution || task.size_distribution || has_drawn_times;
-  // Lengths without a stated number of shards may come from a log, whose rows then fix that number.
-  return task.shards || task.shards_per_miner || !has_drawn_lengths;
+  const bool states_shards = task.shards || task.shards_per_miner;
+  return states_shards || !has_drawn_lengths;  // Any drawn lengths may come from a log.
 }
 
 // Whether shrink_network() can reach all links that miners share.
@@ -79,19 +79,22 @@ void shrink_tree(network::TreeOptions& tree, double real_miners, Shrinkage& shri
   const double kept_aggregators = std::ceil(real_aggregators / shrinkage.of_miners);
   tree.aggregators = static_cast<std::uint64_t>(kept_aggregators);
 
-  // Slow each aggregator's link down by the factor by which it has fewer miners, because their number was rounded up.
+  // The number of aggregators was rounded up, so each has fewer miners than before. Slow its link down by that factor.
   const double shrinkage_of_aggregator = shrinkage.of_miners * kept_aggregators / real_aggregators;
   tree.bandwidth_bps /= shrinkage_of_aggregator;
 
-  // The coordinator gets one result from each aggregator. With a fan-in, their number at the top does not shrink.
+  // The coordinator gets one result from each aggregator of the top level. A fan-in limits that level at any size, so
+  // these results are then taken not to shrink.
   shrinkage.of_results = tree.fan_in ? 1 : real_aggregators / kept_aggregators;
   shrinkage.of_messages = std::min(shrinkage.of_results, shrinkage_of_aggregator);
 }
 
 // Slows each direction of the coordinator's link down by the factor by which its load shrinks.
 void shrink_hub(network::HubConfig& hub, const Shrinkage& shrinkage) {
-  // Cancel the shrinkage of the miners if each has a server, because the servers then become fewer by themselves.
+  // The bandwidths are those of one server. If each miner has a server, the servers shrink with the miners, and the
+  // link must not be slowed by that factor again.
   const double of_servers = hub.has_server_per_miner ? shrinkage.of_miners : 1;
+  // The coordinator uploads to all miners, and downloads the results.
   hub.upload_bps = hub.upload_bps.value_or(hub.bandwidth_bps) * of_servers / shrinkage.of_miners;
   hub.download_bps = hub.download_bps.value_or(hub.bandwidth_bps) * of_servers / shrinkage.of_results;
 }
@@ -120,16 +123,17 @@ bool is_large(const ScaleStudy& study) {
 }
 
 std::uint64_t miners_of_miniature(const ScaleStudy& study, std::uint64_t nodes) {
-  constexpr double kMinOfPart = 8;  // miners in each group and at each site
-  constexpr double kMinShards = 200;
+  constexpr double kMinOfPart = 8;    // miners in each group and at each site
+  constexpr double kMinShards = 200;  // With so many, it does no harm to round their number.
   const experiment::ExperimentConfig& config = study.base();
   if (!study.options().seeks_advice || !is_large(study) || !can_shrink(config)) return nodes;
 
-  // Begin with the wanted miners, or with so many that kMinShards are left, whose rounding is harmless.
+  // Begin with the wanted miners, or with more if the miniature would have fewer than kMinShards.
   const auto& task = *config.task.options_as<tasks::SyntheticTask::Options>();
   const auto shards = static_cast<double>(tasks::shards_of(task, nodes));
   const auto wanted_miners = static_cast<double>(study.options().miniature.value_or(kDefaultMiniature));
-  double miners = std::max(wanted_miners, kMinShards * static_cast<double>(nodes) / shards);
+  const double miners_for_min_shards = kMinShards * static_cast<double>(nodes) / shards;
+  double miners = std::max(wanted_miners, miners_for_min_shards);
 
   // Grow until each group and each site of the network keeps kMinOfPart miners.
   const auto grow_for_part = [&](std::uint64_t part, std::uint64_t whole) {

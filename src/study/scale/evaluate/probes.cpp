@@ -139,17 +139,17 @@ void Probes::check_miniature() {
 }
 
 std::optional<SpeedFactor> Probes::gain_without(Limit limit, std::uint64_t seeds) {
-  // List in `numbers` the trials of the curve and those that lift this limit, and simulate the latter. They keep the
-  // numbers that the study gives them, so that the journals of all releases agree.
-  std::vector<std::uint64_t> numbers;
-  RunRequest request;
+  // Select the trials to compare, and simulate those that lift the limit. They keep the numbers that the study gives
+  // them, so that the journals of all releases agree.
+  std::vector<std::uint64_t> numbers;  // of the trials of the curve, and of those that lift the limit
+  RunRequest request;                  // for the trials that lift the limit
   for (std::uint64_t number = 0; number < study_.trial_count(); ++number) {
     const Trial trial = study_.trial(number);
     const std::optional<Limit> lifted = study_.cell(trial.cell).without;
     const bool lifts_other_limit = lifted && *lifted != limit;
     if (trial.repetition >= seeds || lifts_other_limit) continue;
     numbers.push_back(number);
-    if (!lifted) continue;
+    if (!lifted) continue;  // The trial is on the curve, which has been simulated.
     request.config = [this, trial] { return study_.config(trial.cell); };
     request.runs.push_back({number, trial});
   }
@@ -160,17 +160,17 @@ std::optional<SpeedFactor> Probes::gain_without(Limit limit, std::uint64_t seeds
   for (const auto& [number, trial] : request.runs) {
     const TrialRecord* const record = runs_.find(number);
     if (record == nullptr || record->failure.empty()) continue;
-    const std::uint64_t nodes = study_.sizes().back();
+    const std::uint64_t nodes = study_.sizes().back();  // Only the largest size has trials without a limit.
     note_failure(*record, {nodes, trial.repetition, changes_without(limit, base_of_size(study_, nodes))});
   }
 
-  // Compare the trials that lift the limit with those of the curve. They lift only one, so there is at most one gain.
+  // Compare the trials that lift the limit with those of the curve.
   std::vector<TrialRecord> records;
   for (const std::uint64_t number : numbers) {
     const TrialRecord* const record = runs_.find(number);
     if (record != nullptr) records.push_back(*record);
   }
-  const std::vector<Gain> gains = gains_without_limits(study_, records);
+  const std::vector<Gain> gains = gains_without_limits(study_, records);  // at most one, for `limit`
   if (gains.empty()) return std::nullopt;
   return SpeedFactor{gains.front().factor, gains.front().interval};
 }
@@ -298,6 +298,7 @@ std::shared_ptr<const LongRun> Probes::long_run(std::uint64_t nodes, std::uint64
   const ProbeRequest miniature{.nodes = nodes, .set = set, .fidelity = Fidelity::miniature};
   if (simulated_miners(miniature) < nodes) {
     std::shared_ptr<const LongRun> longer = long_run(miniature, kSearchSeeds);
+    // The short runs *mislead* if the longer ones have other figures.
     const bool shows_no_warm_up = longer != nullptr && !longer->misleads() && longer->failure.empty();
     if (shows_no_warm_up) return longer;
   }

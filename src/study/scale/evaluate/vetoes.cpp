@@ -98,8 +98,9 @@ bool Evaluator::harms_model(std::uint64_t nodes, const Change& change) {
     const std::vector<Probe>& after = runs[1];
     return std::isinf(scorer_.effective_time(after)) || scorer_.learns_less(before, after);
   };
-  // Test the search's seeds, and then the first lap of a race. The config as written needs only the first test.
+  // Test the search's seeds. This also tells whether the config as written fails.
   if (is_worse_under({.first = 0, .count = kSearchSeeds})) return true;
+  // Test a real change under further seeds: those of the first lap of a race.
   return !change.empty() && is_worse_under(seeds_of_race(kSeedsOfLap));
 }
 
