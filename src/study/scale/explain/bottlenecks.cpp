@@ -82,7 +82,7 @@ class BottleneckRace {
 
   // Tests a suspect at the real size: first under one seed, and the next time under all.
   void make_next_test(Suspect& suspect) {
-    const bool uses_first_seed = suspect.tested == Tested::in_miniature;
+    const bool uses_first_seed = suspect.tested == Tested::in_miniature;  // An untested suspect has this state too.
     suspect.tested = uses_first_seed ? Tested::first_seed : Tested::all_seeds;
     if (suspect.of_study) {
       const std::uint64_t seeds = uses_first_seed ? 1 : evaluator_.study().repetitions(comparison_.nodes());
@@ -100,12 +100,13 @@ class BottleneckRace {
     if (suspect.tested != Tested::in_miniature || suspect.strikes_at_random()) return false;
     if (!needs_next_test(suspect)) return false;
     const double gain = suspect.factor->value;
+    // Leave out a relief that slows the network down, because it would hide the gains of others in a joint run.
     const bool is_notably_slower = kLeastGain * gain < 1;
     return !is_notably_slower && !may_win_on_all_seeds(gain);
   }
 
-  // Tries to exclude all limits that seem minor by one run at the real size, in which all of them are relieved. This
-  // helps if a miniature is much faster than its network, because its upper bounds then exclude no limit.
+  // Relieves all limits that seem minor in one run at the real size. If they gain little together, none of them is the
+  // bottleneck. This saves runs if `max_gain` excludes no limit, as when a miniature is much faster than its network.
   void test_minor_limits_at_once() {
     constexpr std::size_t kMinLimits = 3;
     std::vector<Suspect*> minor;
@@ -119,8 +120,7 @@ class BottleneckRace {
     }
     if (minor.size() < kMinLimits) return;
 
-    // Give up if, in the miniature, the reliefs gain notably less together than the best one alone. Their joint gain
-    // is then no upper bound for each of them.
+    // Check in the miniature that the joint gain is an upper bound: no single relief may gain notably more.
     const std::optional<Preview> preview = comparison_.preview(all_reliefs);
     const double joint_gain = preview ? preview->gain : 0;
     if (kLeastGain * joint_gain < best_single_gain) return;
@@ -131,7 +131,8 @@ class BottleneckRace {
     for (Suspect* const suspect : minor) suspect->max_gain = suspect->factor->value;
   }
 
-  // Whether a gain reaches the square root of the bottleneck's gain. The other seeds may make up for the rest.
+  // Whether a gain under few seeds may reach the bottleneck's gain under all. To allow for chance, it needs only the
+  // square root of that gain.
   [[nodiscard]] bool may_win_on_all_seeds(double gain) {
     const double gain_to_beat = std::max(kLeastGain, gain_of_bottleneck());
     return gain >= std::sqrt(gain_to_beat);
@@ -144,9 +145,9 @@ class BottleneckRace {
       const bool is_unknown = !suspect.factor || suspect.strikes_at_random();
       return is_unknown || may_win_on_all_seeds(suspect.factor->value);
     }
-    // The suspect has run only in the miniature. Its upper bound must come near the bottleneck's gain, and less near if
-    // it strikes at random.
+    // The suspect has run only in the miniature. Be lenient with a random one, which may not have struck there.
     if (suspect.strikes_at_random()) return may_win_on_all_seeds(suspect.max_gain);
+    // The upper bound of any other one must reach most of the bottleneck's gain.
     const double alike_gain = std::max(kLeastGain, part_of_gain(gain_of_bottleneck(), kAlikeGain));
     return suspect.max_gain >= alike_gain;
   }

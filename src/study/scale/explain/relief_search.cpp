@@ -76,12 +76,12 @@ class Narrowing {
 
 constexpr std::string_view kVerificationLimit = "verification";
 
-// Returns the change that removes the verification, and with it the reputations, which need the outcomes of checks. It
-// also removes the coordinator's speed. An empty value removes a field.
+// Returns the change that removes the verification. An empty value removes a field.
 Change without_verification(const experiment::ExperimentConfig& config) {
   static const config::FieldOptions kRemoval{.relief = config::becomes("", kVerificationLimit)};
   if (!config.protocol.verification) return {};
   Change change = set_fields(kRemoval, {{"/protocol/verification", {}}});
+  // Also remove the reputations and the coordinator's speed of audits, which are illegal without a verification.
   if (config.protocol.reputation) change = change + set_fields(kRemoval, {{"/protocol/reputation", {}}});
   if (config.protocol.coordinator_speed_flops)
     change = change + set_fields(kRemoval, {{"/protocol/coordinator_speed", {}}});
@@ -146,9 +146,11 @@ std::vector<NamedLimit> ReliefSearch::further_limits() {
     if (!is_of_study) named.push_back({name, relief});
   }
 
-  // The relief of the rounding is D'Hondt's rule, followed by finer shards. Keep only the rule if it gains more alone.
-  // Finer shards give more miners work, whose results may take more time than the better balance saves.
+  // Get the reliefs of two causes of unevenly divided work. That of the rounding is D'Hondt's rule, unless it is
+  // written already, followed by finer shards.
   auto [mismatch, rounding] = imbalance_limits(config_, comparison_.base());
+  // Drop the finer shards if the rule gains more alone. They give more miners work, and the added results may take
+  // more time than the better balance saves.
   if (rounding.size() > 1) {
     const Comparison miniature = comparison_.in_miniature();
     const bool gains_more_alone = miniature.gain({rounding.front()}) > miniature.gain(rounding);
@@ -235,10 +237,12 @@ ProposedChange ReliefSearch::smallest(const Change& all, double max_factor) {
   change.complete = Narrowing{comparison_, single_fields, gain_to_keep(all, kKeptByFewerFields)}.run();
   change.moderate = within_factor(change.complete, max_factor);
 
-  // Try ever larger factors by which to change the values, and take the first that keeps nearly all of the gain. Begin
-  // with the gain itself: even a field that causes all of the time must change by a factor g to gain g.
+  // Find the smallest factor by which the values may have to change. To gain g, even a field that causes all of the
+  // time must change by the factor g.
   double first_factor = kFirstFactorIfStalled;
   if (!comparison_.is_stalled()) first_factor = std::max(1.0, comparison_.gain(change.moderate));
+
+  // Try ever larger factors, and take the first that keeps nearly all of the gain.
   const double wanted_gain = gain_to_keep(change.moderate, kKeptByModerateValues);
   for (const double growth : {1, 4, 20, 100, 1000}) {
     Change moderate = moderated(change.moderate, first_factor * growth);

@@ -44,7 +44,8 @@ const char* missing_price(const FieldChange& field, const experiment::Experiment
   return nullptr;
 }
 
-// Names the limit that explains the gain of a change, and makes the relief of that limit its complete form.
+// Finds the limit that explains the gain of a change. Sets `change.limit` to its name, and `change.complete` to its
+// relief.
 void name_relieved_limit(ProposedChange& change, const experiment::ExperimentConfig& config,
                          const Comparison& comparison) {
   if (change.relieves.empty()) return;
@@ -78,7 +79,7 @@ std::optional<Remedy> remedy_of_change(ProposedChange change, const experiment::
   std::optional<Remedy> remedy = comparison.evaluator().confirm(comparison.nodes(), change.moderate, evidence);
   if (!remedy) return remedy;
   remedy->kind = change.kind;
-  // A purchase or an upgrade of the weakest machines always needs hardware.
+  // The kinds other than `design` are purchases and upgrades of the weakest machines, which always need hardware.
   remedy->adds_hardware = change.adds_hardware || change.kind != AdviceKind::design;
   remedy->caution = fmt::to_string(fmt::join(cautions_of(change.moderate, config), " "));
   // Drop the idle share of an asynchronous run, whose rounds have only a few updates.
@@ -86,7 +87,7 @@ std::optional<Remedy> remedy_of_change(ProposedChange change, const experiment::
   const auto lacks_price = [&](const FieldChange& field) { return missing_price(field, config) != nullptr; };
   if (std::ranges::any_of(change.moderate, lacks_price)) remedy->check->lacks_price = true;
 
-  // Name the limits: the one that explains the change, or else those of its fields.
+  // Name the limits. If one limit explains the change, `change.limit` has it, and it replaces those of the fields.
   const Comparison miniature = comparison.in_miniature();
   name_relieved_limit(change, config, miniature);
   for (const FieldChange& field : change.moderate) {
@@ -115,7 +116,8 @@ std::optional<ProposedChange> proposal_of(Designs& designs, const ScaleDesign& d
   if (pairs.empty()) return std::nullopt;
   if (!is_promised) {
     // The aims are to reach a target, to be faster, and to lose less work.
-    const bool achieves_aim = best_aim(pairs).second.holds;
+    const auto [aim, constraint_of_aim] = best_aim(pairs);
+    const bool achieves_aim = constraint_of_aim.holds;
     if (!achieves_aim || designs.is_vetoed(design)) return std::nullopt;
   }
 
@@ -148,7 +150,7 @@ std::optional<Remedy> remedy_of_design(Designs& designs, const ScaleDesign& desi
   if (is_promised) {
     change->complete = *promised;
     change->moderate = *promised;
-    // Fix the time limits. The confirmation lengthens no field whose values are given in its `set`.
+    // Keep the confirmation from lengthening the time limits. It leaves a field alone whose value is given in `set`.
     for (FieldChange& field : change->moderate)
       if (is_time_limit(field)) field.set = overrides_of({&field, 1});
   }

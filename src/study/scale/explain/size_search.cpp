@@ -39,7 +39,7 @@ void drop_idle_fields(ProposedChange& change, const Comparison& comparison) {
     if (dropped == 0 || fewer.empty()) return;
     if (comparison.gain(fewer) < wanted_gain) return;
     std::erase_if(change.complete, is_dropped);
-    // If nothing is left of the complete relief, begin anew with the remaining fields. `moderate` is set below.
+    // `complete` may have had only dropped fields. Then start a new change of the same kind from the remaining ones.
     if (change.complete.empty()) change = {.complete = fewer, .moderate = {}, .kind = change.kind};
     // A purchase may become another kind of advice without the dropped fields.
     if (change.kind == AdviceKind::purchase) change.kind = advice_kind_of(fewer);
@@ -106,13 +106,14 @@ std::vector<ProposedChange> single_settings(Designs& designs, std::uint64_t node
   const RoleRange roles{DesignRole::setting, DesignRole::trade_off};
   std::vector<ProposedChange> changes;
   std::map<AdviceGroup, std::set<DesignRole>> listed_roles_by_group;
-  // The neighbours come with the best first. Those of one group, such as two sizes of chunks, are alternatives. So list
-  // only the first of each role in a group, and a trade-off only if nothing else of its group is listed.
+  // The neighbours come with the best first. Those of one group, such as two sizes of chunks, are alternatives.
   for (const auto& [neighbour, result] : designs.screen_neighbours(written, /*start=*/{}, roles)) {
     const DesignRole role = designs.applied(result.design).role;
     std::set<DesignRole>& listed_roles = listed_roles_by_group[neighbour.group];
-    const bool is_beaten_trade_off = role == DesignRole::trade_off && !listed_roles.empty();
-    if (listed_roles.contains(role) || is_beaten_trade_off) continue;
+    // List only the best alternative of each role.
+    if (listed_roles.contains(role)) continue;
+    // A trade-off changes the job, so list it only if no better alternative of any role is listed.
+    if (role == DesignRole::trade_off && !listed_roles.empty()) continue;
     std::optional<ProposedChange> change = proposal_of(designs, result.design);
     if (!change) continue;
     listed_roles.insert(role);
