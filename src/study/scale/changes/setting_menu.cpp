@@ -32,7 +32,8 @@ std::optional<SettingValue> chosen_value(const SettingRow& row, const Draft& dra
   SettingValues values = row.values(draft);
   const auto value = std::ranges::find(values, name, &SettingValue::name);
   if (value != values.end()) return std::move(*value);
-  STAKEMINE_ASSERT(values.empty() || row.list == ValueList::varying, "a design names a value that its setting has");
+  const bool may_lack_value = values.empty() || row.list == ValueList::varying;
+  STAKEMINE_ASSERT(may_lack_value, "a design names a value that its setting has");
   return std::nullopt;
 }
 

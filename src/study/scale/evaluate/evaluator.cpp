@@ -330,7 +330,7 @@ std::vector<config::Override> Evaluator::made_calm(Change change, std::uint64_t 
 // TCP already, or has no result with it, the run gets only `set`.
 std::optional<Probe> Evaluator::calm_run(std::uint64_t nodes, const std::vector<config::Override>& set,
                                          Fidelity fidelity) {
-  ProbeRequest request{.nodes = nodes, .set = set, .fidelity = fidelity};
+  const ProbeRequest request{.nodes = nodes, .set = set, .fidelity = fidelity};
   const std::optional<config::Override> tcp = added_tcp(study_.base());
   if (tcp) {
     ProbeRequest with_tcp = request;
