@@ -13,11 +13,13 @@
 namespace stakemine::protocol {
 namespace {
 
-// Returns the share of the cores' time in which they are idle while the miner works.
-// \param work determines how long the miner works. \param total_flops is the work of all cores together.
+// Returns the share of the cores' time in which they are idle while the miner works, for Effort::idle_cores.
+// \param work determines how long the miner works. With unequal shards, it holds only the work of the busiest core.
+// \param total_flops is the work of all cores together. With equal shards, it equals `work.flops`.
 double idle_share_of_cores(const Population& population, const Computing& work, double total_flops) {
   const bool has_single_core = population.groups[population.group[work.miner]].host.cores == 1;
   if (has_single_core || work.flops <= 0) return 0;
+  // Compare the time with all cores busy to the time that the miner needs. Both leave out the round's slowdown.
   const double on_all_cores_s = total_flops / population.nominal_speed_flops(work.miner);
   const double busy_share = on_all_cores_s / population.usual_compute_s(work);
   return std::max(0.0, 1 - busy_share);

@@ -78,20 +78,23 @@ void LiveRun::receive(const engine::Message& message, engine::Context& context) 
     if (is_current_alarm) alarm_for_ = kNever;
     event = {.kind = Recording::Kind::tick, .value = message.body.as<std::uint64_t>()};  // The value is the due time.
   } else {
+    // Record when the node has finished, as an integer in the config's time.
     const auto reply = message.body.as<LiveNodes::Reply>();
     event = {
         .kind = Recording::Kind::reply, .subject = reply.errand, .value = recorded_value(from_real(reply.finished))};
     // Tell the critical path how many replies have waited in the mailbox at once. Skip that if the config's
-    // `delay_scale` simulates the links, because a reply then comes earlier than the simulated response.
+    // `delay_scale` simulates the links, because a reply then comes earlier than the simulated response. The run's
+    // `pace` comes from `delay_scale`, unless a stress test has set it.
     const bool uses_delay_scale = parts_.setup.real_time->pace != 0 && !is_paced_by_test();
     if (!uses_delay_scale) {
       mailbox_.add(reply.finished, context.now());  // The reply has waited between these two times.
+      // Report the most replies that have waited at once, from the previous reply's arrival to this one's.
       parts_.path.note_depth(mailbox_.take(reply.finished));
     }
   }
   if (recording_ != nullptr) {
     recording_->entries.push_back(event);
-    recording_->is_waiting = false;
+    recording_->is_waiting = false;  // The run no longer waits for a timer. set_alarm() sets this again if it does.
   }
   handle(event);
   set_alarm();

@@ -71,11 +71,14 @@ class ValueSource final : public CandidateSource {
     return check_best_in_longer_runs();
   }
 
+  // Copies the ruling on the search's answer, and the runs behind that ruling, to the result.
   void store_test_of_answer() {
-    const Test& test = tests_.front();
+    const Test& test = tests_.front();  // `tests_` is in the order of testing, and the answer is tested first.
     result_->ruling = test.ruling;
     result_->is_confirmed = test.ruling == Ruling::confirmed;
-    result_->slower = test.slower;
+    result_->slower = test.slower;  // the runs on slower hardware, if there were any
+    // Store the runs on the config's own hardware as the check under new seeds. If the seed does not matter, the test
+    // has reused the search's first seed, so there is no such check.
     if (rules_.is_stochastic) result_->check = test.described;
   }
 

@@ -433,20 +433,24 @@ class SizingSearch {
 
   // Searches again with stricter limits, and returns the best design for them. Each limit that has failed the check
   // moves by the difference between the study's seeds and the new ones, plus `errors` standard errors.
+  // \param stricter receives the moved limits, and keeps its other ones from earlier calls.
   std::optional<std::size_t> with_more_slack(Goal& stricter, const DesignCheck& failed, double errors) {
+    // Read the design's figures twice: `failed` has its runs under new seeds, and `result_` those of the search.
     const std::optional<Criteria> on_new_seeds = criteria_of(goal_, failed.design);
     const std::optional<Criteria> on_old_seeds = criteria_of(goal_, result_.designs[failed.index]);
     if (!on_new_seeds || !on_old_seeds) return std::nullopt;
     const Sample sample = sample_of(goal_, failed.design);
     for (std::size_t i = 0; i < goal_.requirements.size(); ++i) {
-      // Keep a limit that has not caused the failure: its ruling is better than that of the whole design.
+      // Skip a limit that has not caused the failure: its ruling, the outcome of its test, is better than that of the
+      // whole design. A greater Ruling is a better one.
       const bool has_better_ruling = sample.constraints[i].ruling() > failed.ruling;
       if (has_better_ruling) continue;
       const Requirement& requirement = goal_.requirements[i];
       const std::size_t criterion = i + 1;  // Criterion 0 is the objective.
       double slack = std::abs((*on_new_seeds)[criterion] - (*on_old_seeds)[criterion]);
-      // A requirement on useful work has no metric whose error could be added.
+      // Add the standard errors. Only a requirement on useful work has `work`, and it has no metric with such an error.
       if (!requirement.work) slack += errors * error_of_mean(failed.design, requirement.figure.metric);
+      // Move the limit from where the original goal has it, so that the shifts of several calls do not add up.
       const double shift = requirement.is_upper_limit() ? -slack : slack;
       stricter = stricter.with_limit(i, requirement.condition.limit + shift);
     }

@@ -182,10 +182,12 @@ bool has_random_draws(const experiment::ExperimentConfig& config) {
 }
 
 bool has_alike_rounds(const experiment::ExperimentConfig& config) {
-  // Rule out what can make rounds differ. The first round of the task "timing", of TCP and of miners with their own
-  // clocks may differ from the later ones.
+  // Accept only the task "synthetic". With another task, even "timing", the first round may differ from later ones.
   if (!config.task.is<tasks::SyntheticTask>()) return false;
+  // Rule out faults, and changes of the weights by which the shards are divided.
   if (config.faults.any() || !keeps_weights(config)) return false;
+  // Rule out what makes the first round special: miners with their own clocks, compressed downloads (the first one is
+  // the whole model), and TCP.
   if (config.exchange.has_own_clocks() || config.exchange.compresses_downloads()) return false;
   const bool uses_tcp = config.network.make()->tcp() != nullptr;
   return !uses_tcp && !has_random_draws(config);

@@ -81,17 +81,21 @@ SettingValues timeout_values_of_votes(const Draft& draft, const std::string& key
   return fitted_and_longer_values(draft, votes + key, kTimeout, fitted_to);
 }
 
-// Removes the deadline, and also retries and heartbeats, which need one.
+// Returns the value "off" of the deadline. It removes the deadline, and also retries and heartbeats, which need one.
 SettingValue no_deadline(const Draft& draft) {
-  static const config::FieldOptions kNone{.relief = config::becomes("", "time limits")};
-  const protocol::ProtocolConfig& protocol = draft.written().protocol;
-  SettingValue none{.name = "off", .change = {}, .is_default = true};
-  if (!protocol.deadline_s) return none;  // The config as written has this value.
-  none.change = set_fields(kNone, {{"/protocol/deadline", {}}}) +
-                set_field<std::uint64_t>(kNone, "/protocol/reassign", protocol.reassign, 0);
+  // Label the change for the advice: it relieves the bottleneck "time limits".
+  static const config::FieldOptions kLabel{.relief = config::becomes("", "time limits")};
+  const protocol::ProtocolConfig& written = draft.written().protocol;
+  // Mark it as a default of the search, for SettingMenu::with_defaults(), whatever the config has.
+  SettingValue off{.name = "off", .change = {}, .is_default = true};
+  if (!written.deadline_s) return off;  // The config has no deadline, so nothing changes.
+  // Remove the deadline with the null value `{}`, and change the retries from their written number to 0.
+  off.change = set_fields(kLabel, {{"/protocol/deadline", {}}}) +
+               set_field<std::uint64_t>(kLabel, "/protocol/reassign", written.reassign, /*value=*/0);
+  // Turn heartbeats off, if the design hands out its work through a queue.
   if (draft.queue())
-    none.change = none.change + set_field(kNone, "/protocol/dispatch/heartbeat", protocol.has_heartbeats(), false);
-  return none;
+    off.change = off.change + set_field(kLabel, "/protocol/dispatch/heartbeat", written.has_heartbeats(), false);
+  return off;
 }
 
 // Lists kFittedDeadlines, each with retries as its companion. The two only gain together: under a long deadline,
