@@ -290,6 +290,11 @@ class Yardstick(StudyCase):
         text, harm = score(judge, *draw_shipped(judge, 8161, 39))
         self.assertEqual(harm["brittle"], [], text)
 
+    def test_a_small_share_of_slashed_stake_is_named(self):
+        judge = Judge(Program(PROGRAM, self.folder))
+        text, harm = score(judge, *draw_shipped(judge, 2, 15))  # It slashes 4 % of the honest stake; a smaller size, none.
+        self.assertEqual(harm["outcome"], [], text)
+
     def test_it_finds_a_planted_deadline_for_ratings(self):
         judge = Judge(Program(PROGRAM, self.folder))
         judge.run(RATED | {"consensus": {"type": "yuma", "rating_deadline": "30 s"}}, 1)

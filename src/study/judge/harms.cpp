@@ -21,10 +21,13 @@ std::vector<double> values_in_runs(const FiguresOfRuns& runs, std::string_view p
 }
 
 // Returns the difference of two means above which a figure counts as worse.
-double smallest_harm(const experiment::FigureTraits& figure, double lower_mean, RivalKind kind) {
+double smallest_harm(std::string_view path, double lower_mean, RivalKind kind) {
+  constexpr double kToleratedSlashing = 0.002;
   const double tolerance_of_share = kind == RivalKind::unchanged ? 0.01 : 0.05;
   const double relative_tolerance = kind == RivalKind::unchanged ? 0.05 : 0.1;
-  const bool is_share = range_of(figure.unit).high == 1;
+  // Slashed stake adds up with every further round, so a much smaller share of it is a harm.
+  if (path == experiment::kSlashedPath) return std::max(kToleratedSlashing, relative_tolerance * lower_mean);
+  const bool is_share = range_of(experiment::traits_of(path).unit).high == 1;
   return is_share ? tolerance_of_share : relative_tolerance * lower_mean;
 }
 
@@ -56,7 +59,7 @@ bool is_clear_harm(std::string_view path, std::span<const double> design, std::s
   const std::span<const double> high = is_higher_better ? rival : design;
   const std::span<const double> low = is_higher_better ? design : rival;
   const double lower_mean = statistics::mean(low);
-  const bool is_large = statistics::mean(high) - lower_mean > smallest_harm(figure, lower_mean, kind);
+  const bool is_large = statistics::mean(high) - lower_mean > smallest_harm(path, lower_mean, kind);
   if (!is_large) return false;
   const bool has_same_seeds = kind == RivalKind::unchanged;
   return are_apart(high, low) || (has_same_seeds && are_apart_in_pairs(high, low));

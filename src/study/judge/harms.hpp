@@ -22,8 +22,8 @@ enum class RivalKind : std::uint8_t {
 
 /// Lists the key figures in which `design` is clearly worse, in the order of their columns. `Harm::mean` has the
 /// rival's mean first. Against the unchanged network, a harm is one point of a share, or 5 % of another figure. Against
-/// another row, it is five points or 10 %. It is clear if the values or the 95 % intervals do not overlap, or by a
-/// paired t-test against the unchanged network.
+/// another row, it is five points or 10 %. Slashed stake counts as another figure, from 0.2 points on. A harm is clear
+/// if the values or the 95 % intervals do not overlap, or by a paired t-test against the unchanged network.
 [[nodiscard]] std::vector<Harm> harms_of(const FiguresOfRuns& design, const FiguresOfRuns& rival, RivalKind kind);
 
 struct HarmAgainstRival {
