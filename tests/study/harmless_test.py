@@ -214,6 +214,10 @@ class Lines(Case):
         self.assertIn("It is slower than as written, by 30.", said)
         self.assertIn("In return: missed ratings 0 % instead of 100 %; unpaid miners 0 % instead of 100 %.", said)
 
+    def test_a_slower_decision_names_the_wrong_work_that_it_saves(self):
+        _, network, _ = draw_shipped(Judge(Program(PROGRAM, self.folder)), 10161, 41)
+        self.assertRegex(self.scale(network, "12"), r"slower than as written, by [\d.]+ %. In return: wrong or unused work 10")
+
     def test_a_gain_that_the_warm_up_hides_is_named(self):
         self.scale({"rounds": 30, "task": {"type": "timing", "parameters": "2M", "step_time": "20 s"},
                     "miners": [{"count": 64, "speed": {"type": "lognormal", "median": "1 Gflop/s", "sigma": 0.6}}],

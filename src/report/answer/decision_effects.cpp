@@ -90,6 +90,9 @@ std::vector<Clause> benefits_of_line(const ScaleReport& report, const DecisionLi
     benefits.push_back(say("{} the useful work in a second", factor_text(line.throughput / written.throughput)));
   if (written.lost_work > line.design.lost_work_share)
     benefits.push_back(changed_figure({"lost_share", {written.lost_work, line.design.lost_work_share}}));
+  if (written.wrong_share > line.wrong_share + study::kLeastDifference)
+    benefits.push_back(say("wrong or unused work {} instead of {}", format_percent(line.wrong_share),
+                           format_percent(written.wrong_share)));
   for (const Harm& benefit : line.side_effects.benefits)
     if (!benefit.figure.starts_with("lost_")) benefits.push_back(changed_figure(benefit));
   return benefits;

@@ -27,6 +27,7 @@ struct CurvePoint {
   double speed_up = 0;    ///< 0 if it is unknown
   double throughput = 0;  ///< the useful work in a second, as in Probe::rated_work()
   double missed_ratings = 0;
+  double wrong_share = 0;  ///< the share of the delivered work that is of no use
 };
 
 /// Holds a figure in which a line is clearly worse than a listed size as written.

@@ -152,7 +152,8 @@ class DecisionSearch {
                       .lost_work = mean_of_runs(runs, &Probe::lost_work),
                       .speed_up = mean_speed_up_of(runs),
                       .throughput = throughput_of(runs),
-                      .missed_ratings = mean_of_runs(runs, &Probe::missed_ratings)};
+                      .missed_ratings = mean_of_runs(runs, &Probe::missed_ratings),
+                      .wrong_share = mean_of_runs(runs, wrong_share_of)};
   }
 
   std::vector<CurvePoint> curve_of(const Winner& winner) {
