@@ -51,6 +51,7 @@ class TableOfTimes final : public Screening {
     run.work = 1;
     run.shards = 1000;
     run.round_s = round_s;
+    run.waits_s.resize(kProbeWaitColumns.size());
     return run;
   }
 

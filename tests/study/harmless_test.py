@@ -216,7 +216,7 @@ class Lines(Case):
 
     def test_a_slower_decision_names_the_wrong_work_that_it_saves(self):
         _, network, _ = draw_shipped(Judge(Program(PROGRAM, self.folder)), 10161, 41)
-        self.assertRegex(self.scale(network, "12"), r"slower than as written, by [\d.]+ %. In return: wrong or unused work 10")
+        self.assertRegex(self.scale(network, "12,24,48"), r"slower than as written, by [\d.]+ %. In return: wrong or unused work 10")
 
     def test_a_gain_that_the_warm_up_hides_is_named(self):
         self.scale({"rounds": 30, "task": {"type": "timing", "parameters": "2M", "step_time": "20 s"},

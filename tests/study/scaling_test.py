@@ -231,7 +231,8 @@ class Advice(Case):
             fitted[nodes] = next(
                 option for option in self.read(f"out{nodes}/advice.json") if "/protocol/deadline" in option["set"]
             )
-        deadlines_s = [float(fitted[nodes]["set"]["/protocol/deadline"].removesuffix("s")) for nodes in (10, 100)]
+        deadlines = [fitted[nodes]["set"]["/protocol/deadline"] for nodes in (10, 100)]
+        deadlines_s = [float(text.replace("ms", "e-3").removesuffix("s")) for text in deadlines]
         self.assertGreater(deadlines_s[0], 5 * deadlines_s[1])
         self.assertEqual(fitted[10]["lost_share"], 0)
 

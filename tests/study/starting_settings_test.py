@@ -185,10 +185,11 @@ class Guards(Case):
         self.scale("8,16", task=listed([5] * 80 + [100] * 4), protocol={"dispatch": {"queue": "shared"}})
         self.assertNotIn("quorum", self.said + self.text("out/advice.json"))
 
-    def test_the_hub_as_a_trade_off_brings_a_queue(self):
+    def test_the_hub_that_replaces_a_tree_brings_a_queue(self):
         task = NO_SIZES | {"shards": 640, "shard_time": 1}
         self.scale(16, task=task, miners=[{"count": 16, "slowdown": STRAGGLERS | {"share": 0.3}}], exchange="tree")
-        self.assertIn("/protocol/dispatch/queue=guided", self.trade_off())
+        changes = self.decided()["set"]
+        self.assertEqual((changes["/exchange/type"], changes["/protocol/dispatch/queue"]), ("hub", "guided"))
 
     def test_a_queue_keeps_its_protection_against_crashes_that_the_climb_has_not_met(self):
         task = {"type": "synthetic", "shards": 4000, "shard_time": 1, "shard_size": "1 kB", "result_size": "500 kB"}

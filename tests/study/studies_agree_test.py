@@ -96,7 +96,7 @@ class SameQuestions(StudyCase):
             self.assertIn("No margin", self.text(f"{study}/findings.json"))
         for seeds in (1, 5):
             self.call("scale", "network.json", "--nodes=20", f"--repetitions={seeds}", "--out=scale", "--force")
-            fitted = {DEADLINE: "18s", "/protocol/reassign": 8}  # 1.5 times a round without faults
+            fitted = {DEADLINE: "19s", "/protocol/reassign": 8}  # 1.5 times a round with TCP and without faults
             self.assertIn(fitted, [option["set"] for option in self.read("scale/advice.json")])
 
     def test_stragglers_in_every_run_are_no_rare_fault(self) -> None:

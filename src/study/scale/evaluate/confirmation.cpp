@@ -93,9 +93,20 @@ void note_drift_of_promise(const LongRun& longer, Promise& promise) {
   promise.ruling = std::min(promise.ruling, Ruling::transient);  // It holds only for short runs.
 }
 
+double added_loss(const ProbePair& pair) {
+  return pair.second.loss - pair.first.loss;
+}
+
+// Whether a change loses too much work. A time limit that can be lengthened is tested more strictly: it must add no
+// notable loss under any seed, because an untested seed may lose twice as much.
+bool loses_too_much(const std::vector<ProbePair>& pairs, const Change& change) {
+  if (loses_work(pairs)) return true;
+  if (std::ranges::none_of(change, can_be_lengthened)) return false;
+  return std::ranges::any_of(pairs, [](const ProbePair& pair) { return added_loss(pair) > kNotableLoss; });
+}
+
 // Whether the work that a change loses differs much between the seeds. \param pairs at least one.
 bool has_uneven_added_loss(const std::vector<ProbePair>& pairs) {
-  const auto added_loss = [](const ProbePair& pair) { return pair.second.loss - pair.first.loss; };
   const auto [best, worst] = std::ranges::minmax(pairs, {}, added_loss);
   const double least_added_loss = std::max(0.0, added_loss(best));  // A seed that loses less counts as 0.
   return added_loss(worst) > least_added_loss + kNotableLoss / 2;
@@ -107,7 +118,7 @@ Sample sample_of_advice(const std::vector<ProbePair>& pairs, const Change& chang
   // A new design must keep the work and the model. Faster hardware does harm only if the network gives up more work.
   bool does_harm = false;
   if (changes_design(change)) {
-    does_harm = loses_work(pairs) || learns_less(pairs);
+    does_harm = loses_too_much(pairs, change) || learns_less(pairs);
   } else {
     does_harm = gives_up_sooner(pairs);
   }
@@ -308,7 +319,7 @@ std::optional<Remedy> Evaluator::confirm(std::uint64_t nodes, Change& change, Ev
   const auto measure = [&](SeedRange seeds) -> std::optional<Sample> {
     tested = pairs(nodes, change, {has_one_seed ? SeedRange{} : seeds, extent.rounds});
     if (tested.empty()) return std::nullopt;
-    test.is_tight = loses_work(tested);
+    test.is_tight = loses_too_much(tested, change);
     return sample_of_advice(tested, change);
   };
   const Ruling ruling = test.decide(measure);
