@@ -10,9 +10,10 @@ stakemine_module(NAME study
           judge/sweep_long_runs.cpp judge/sweep_ranking.cpp judge/sweep_trials.cpp judge/time_limits.cpp
           judge/fixed_faults.cpp judge/harms.cpp judge/race.cpp judge/score.cpp judge/trade_offs.cpp
           judge/useful_work.cpp
-          plan/design_guide.cpp plan/design_runs.cpp plan/design_space.cpp plan/plan.cpp plan/plan_config.cpp
-          plan/sizing_search.cpp plan/surrogate.cpp plan/sweep_goal.cpp
-          scale/changes/change.cpp scale/changes/exchange_settings.cpp scale/changes/graph_changes.cpp
+          plan/design_guide.cpp plan/design_runs.cpp plan/design_space.cpp plan/plan.cpp plan/plan_attempts.cpp
+          plan/plan_config.cpp plan/sizing_search.cpp plan/sizing_seeds.cpp plan/surrogate.cpp plan/sweep_goal.cpp
+          scale/changes/change.cpp scale/changes/relief_finder.cpp
+          scale/changes/exchange_settings.cpp scale/changes/graph_changes.cpp
           scale/changes/levelling.cpp scale/changes/queue_settings.cpp scale/changes/recovery_settings.cpp
           scale/changes/scaled_values.cpp scale/changes/setting_menu.cpp scale/changes/settings.cpp
           scale/changes/split_settings.cpp scale/changes/time_limit_settings.cpp

@@ -4,10 +4,10 @@
 #include "study/judge/trade_offs.hpp"
 #include "study/plan/design_guide.hpp"
 #include "study/plan/design_space.hpp"
+#include "study/plan/sizing_steps.hpp"
 
 #include <algorithm>
 #include <cmath>
-#include <exception>
 #include <numbers>
 #include <utility>
 
@@ -18,9 +18,6 @@ namespace {
 constexpr std::size_t kDesignsAtOnce = 4;
 // A design that is expected to gain less than this share is not worth a run.
 constexpr double kMinPromise = 1e-3;
-
-// Ends a search that was interrupted, or that has reached the end of its journal.
-struct RunsAreMissing : std::exception {};
 
 // Returns after how many designs the exploration ends: a sixth of a grid that has five values for each range.
 std::size_t max_explored_designs(const DesignSpace& space) {
@@ -64,468 +61,311 @@ double error_of_mean(const Design& design, std::size_t metric) {
   return std::sqrt(variance / count);
 }
 
-class SizingSearch {
- public:
-  SizingSearch(const Sweep& sweep, const Goal& goal, DesignRuns& runs)
-      : sweep_(&sweep),
-        goal_(goal),
-        runs_(&runs),
-        seeds_(sweep.sweep_config().repetitions),
-        space_(sweep),
-        guide_(goal, space_) {}
+}  // namespace
 
-  SearchResult run(const std::optional<JudgeRules>& old_rules) && {
-    try {
-      explore();
+SearchResult SizingSearch::run(const std::optional<JudgeRules>& old_rules) && {
+  try {
+    explore();
+    polish(goal_);
+    search_across_axes();
+    if (is_met(goal_)) {
+      try_other_limits();
       polish(goal_);
-      search_across_axes();
-      if (is_met(goal_)) {
-        try_other_limits();
-        polish(goal_);
-      }
-      result_.chosen = best(goal_);
-      if (is_met(goal_)) check(old_rules);
-      conclude();
-    } catch (const RunsAreMissing&) {
-      // Leave the result unfinished, with the best design so far.
-      result_.chosen = best(goal_);
-      result_.checks.clear();
     }
-    return std::move(result_);
+    result_.chosen = best(goal_);
+    if (is_met(goal_)) check(old_rules);
+    conclude();
+  } catch (const RunsAreMissing&) {
+    // Leave the result unfinished, with the best design so far.
+    result_.chosen = best(goal_);
+    result_.checks.clear();
   }
+  return std::move(result_);
+}
 
- private:
-  [[nodiscard]] std::optional<std::size_t> best(const Goal& goal) const { return best_design(goal, result_.designs); }
-
-  [[nodiscard]] Standing best_standing(const Goal& goal) const {
-    const std::optional<std::size_t> index = best(goal);
-    return index ? standing_of(goal, result_.designs[*index]) : Standing{};
-  }
-
-  [[nodiscard]] bool is_met(const Goal& goal) const { return best_standing(goal).meets(); }
-
-  [[nodiscard]] bool was_tried(const DesignPoint& point) const {
-    return std::ranges::find(points_, point) != points_.end();
-  }
-
-  // Adds the wanted runs to their designs, or ends the search if some are missing.
-  void fill(const std::vector<WantedRuns>& wanted) {
-    const bool has_all_runs = runs_->fill(goal_.layout, wanted);
-    if (!has_all_runs) throw RunsAreMissing{};
-  }
-
-  // Runs the other seeds of a design that has only its first.
-  void give_all_seeds(Design& design) {
-    fill({{.design = &design, .first = 1, .count = seeds_ - 1}});
-    design.has_all_seeds = true;
-  }
-
-  // Runs the first seed of the points that are new. Returns whether there were any.
-  bool try_points(const std::vector<DesignPoint>& points) {
-    const std::size_t first_new = points_.size();
-    for (const DesignPoint& point : points) {
-      if (was_tried(point)) continue;
-      points_.push_back(point);
-      Design& design = result_.designs.emplace_back(space_.design_at(point));
-      design.refusal = sweep_->refusal_of(design.changes);
-    }
-
-    // Run the new designs that the config accepts.
-    std::vector<WantedRuns> wanted;
-    for (std::size_t i = first_new; i < points_.size(); ++i) {
-      Design& design = result_.designs[i];
-      if (design.refusal.empty()) wanted.push_back({.design = &design});
-    }
-    fill(wanted);
-    for (const WantedRuns& filled : wanted) filled.design->has_all_seeds = seeds_ == 1;
-    designs_run_ += wanted.size();
-    return points_.size() > first_new;
-  }
-
-  // The useful work of a design under its first seed; 0 if the design has no result.
-  [[nodiscard]] double work_of_first_seed(const Design& design, const WorkMeasure& measure) const {
-    if (!criteria_of(goal_, design)) return 0;
-    const Design with_first_seed{.runs = {design.runs.front()}};
-    return with_first_seed.mean_work(measure);
-  }
-
-  // Gives all seeds to the designs that may do the most useful work. The work of each design is compared with that
-  // maximum, and only designs with all seeds count towards it.
-  void give_seeds_to_most_work(const WorkMeasure& measure) {
-    constexpr double kMinLead = 1.01;
-    while (true) {
-      // Among the designs with all seeds, find the most work under the first seed, and the most in the mean. Among the
-      // others, find the rival: the one that does most under its only seed.
-      double max_first_work = 0;
-      double max_mean_work = 0;
-      Design* rival = nullptr;
-      double rival_work = 0;
-      for (Design& design : result_.designs) {
-        const double work = work_of_first_seed(design, measure);
-        if (design.has_all_seeds && work > 0) {
-          max_first_work = std::max(max_first_work, work);
-          max_mean_work = std::max(max_mean_work, design.mean_work(measure));
-        } else if (work > rival_work) {
-          rival = &design;
-          rival_work = work;
-        }
-      }
-      if (rival == nullptr) return;
-
-      // The rival gets all seeds if it leads under the first seed. A lead over only the means is weaker evidence, so
-      // just a few rivals get them for that.
-      const bool leads_first_seeds = rival_work > kMinLead * max_first_work;
-      const bool leads_means = rival_work > kMinLead * max_mean_work;
-      if (!leads_first_seeds) {
-        if (!leads_means || rivals_left_ == 0) return;
-        --rivals_left_;
-      }
-      give_all_seeds(*rival);
+// Tries the best design with each neighbouring choice on each axis. Returns whether any of these points was new.
+bool SizingSearch::try_neighbouring_choices() {
+  const std::optional<std::size_t> leader = best(goal_);
+  if (!leader) return false;
+  const DesignPoint& centre = points_[*leader];
+  std::vector<DesignPoint> points;
+  for (std::size_t axis = 0; axis < space_.axes().size(); ++axis) {
+    for (const double value : space_.axes()[axis].neighbours(centre[axis])) {
+      points.push_back(centre);
+      points.back()[axis] = value;
     }
   }
+  const bool has_new_points = try_points(points);
+  update_best(goal_);
+  return has_new_points;
+}
 
-  // Gives all seeds to the designs that may be the best for this goal, since only those with all seeds count. It also
-  // updates the reference for useful work in `goal_`: the most work that any design does.
-  // \param goal is `goal_`, or a variant of it with other limits.
-  void update_best(const Goal& goal) {
-    give_seeds_to_challengers(goal);
-    if (result_.chosen) return;  // The reference must not change once a design has been chosen.
-    for (const Requirement& requirement : goal_.requirements)
-      if (requirement.work) give_seeds_to_most_work(*requirement.work);
-    find_most_work(goal_, result_.designs);
-    give_seeds_to_challengers(goal);  // With the new reference, other designs may be the best.
+// Tries points that are spread over the whole space. If the config refuses them all, it tries a cell of the sweep
+// that is known to be valid.
+void SizingSearch::try_first_points() {
+  const std::size_t axis_count = space_.axes().size();
+  const std::size_t point_count = 2 * axis_count + kDesignsAtOnce;
+  std::vector<DesignPoint> points;
+  while (points.size() < point_count) points.push_back(space_.next_point());
+  try_points(points);
+  if (designs_run_ == 0) {
+    const std::vector<std::size_t> valid_cell = sweep_->points(sweep_->valid_cell());
+    DesignPoint valid_point;
+    for (std::size_t axis = 0; axis < axis_count; ++axis)
+      valid_point.push_back(space_.axes()[axis].value_of(valid_cell[axis]));
+    try_points({valid_point});
   }
+  update_best(goal_);
+}
 
-  // Gives all seeds to each design that may be better than the best one that has them, the most likely first.
-  void give_seeds_to_challengers(const Goal& goal) {
-    if (seeds_ <= 1) return;
-    while (Design* const challenger = likeliest_challenger(goal)) give_all_seeds(*challenger);
+SizingSearch::ProposedBatch SizingSearch::propose_batch() {
+  guide_.learn(points_, result_.designs);
+  ProposedBatch batch;
+  while (batch.points.size() < kDesignsAtOnce) {
+    const std::optional<DesignGuide::Proposal> proposal = guide_.propose(goal_);
+    if (!proposal) break;
+    if (batch.points.empty()) batch.first_promise = proposal->promise;
+    batch.points.push_back(proposal->point);
   }
+  return batch;
+}
 
-  // Of the designs that lack seeds and may beat the best one, returns that with the best estimate. Null if none may.
-  [[nodiscard]] Design* likeliest_challenger(const Goal& goal) {
-    constexpr double kDeviations = 2;
-    const SeedCorrection correction{goal_, result_.designs};
-    const Standing to_beat = best_standing(goal);
-    Design* likeliest = nullptr;
-    Standing of_likeliest;  // begins as that of a design without a result
-    for (Design& design : result_.designs) {
-      if (design.has_all_seeds) continue;
-      const Standing optimistic = standing_of(goal, correction.estimate(design, kDeviations));
-      const bool may_be_better = optimistic < to_beat;
-      if (!may_be_better) continue;
-      const Standing expected = standing_of(goal, correction.estimate(design));
-      if (expected < of_likeliest) {
-        likeliest = &design;
-        of_likeliest = expected;
-      }
+// Runs the designs that promise most, batch after batch, until they promise little or the budget is used up.
+void SizingSearch::explore() {
+  constexpr std::size_t kMinPerAxis = 8;
+  constexpr std::size_t kQuietBatches = 2;
+  try_first_points();
+  const std::size_t min_runs = kMinPerAxis * space_.axes().size();
+  const std::size_t max_runs = max_explored_designs(space_);
+  // Limit the points as well. Designs that the config refuses cost no run, but the models grow with them.
+  const std::size_t max_points = 2 * max_runs;
+  std::size_t quiet_batches = 0;  // the last batches in a row that promised little
+  while (designs_run_ < max_runs && points_.size() < max_points) {
+    const bool has_converged = quiet_batches >= kQuietBatches && designs_run_ >= min_runs;
+    if (has_converged) {
+      // End here, unless the best design has untried neighbours. After those, the guide gets one more batch.
+      const bool has_new_neighbours = try_neighbouring_choices();
+      if (!has_new_neighbours) return;
+      quiet_batches = kQuietBatches - 1;
     }
-    return likeliest;
+    const ProposedBatch batch = propose_batch();
+    const bool has_new_points = try_points(batch.points);
+    if (!has_new_points) return;
+    const bool is_quiet = batch.first_promise < kMinPromise;
+    quiet_batches = is_quiet ? quiet_batches + 1 : 0;
+    update_best(goal_);
   }
+  try_neighbouring_choices();
+}
 
-  // Tries the best design with each neighbouring choice on each axis. Returns whether any of these points was new.
-  bool try_neighbouring_choices() {
-    const std::optional<std::size_t> leader = best(goal_);
-    if (!leader) return false;
-    const DesignPoint& centre = points_[*leader];
+// Moves the best design in one direction of a range, until the finest step gains nothing. The move grows while it
+// gains. After a move without a gain, it is halved down to the finest step. That must gain twice before it grows.
+void SizingSearch::slide(const Goal& goal, std::size_t axis, double direction) {
+  constexpr double kGrowth = 3;
+  constexpr int kGainsBeforeGrowth = 2;
+  double steps = 1;       // the length of the move, in finest steps
+  int gains_to_wait = 0;  // so many moves of one step must gain before the move may grow again
+  while (true) {
+    const std::optional<std::size_t> leader = best(goal);
+    if (!leader) return;
+    DesignPoint point = points_[*leader];
+    point[axis] = space_.axes()[axis].moved(point[axis], direction * steps);
+    try_points({point});
+    update_best(goal);
+
+    const bool has_gained = best(goal) != leader;
+    const bool is_finest_step = steps == 1;
+    if (!has_gained) {
+      if (is_finest_step) return;
+      gains_to_wait = kGainsBeforeGrowth;
+    } else if (is_finest_step && gains_to_wait > 0) {
+      --gains_to_wait;
+    }
+    const bool is_shrinking = gains_to_wait > 0;
+    steps = is_shrinking ? std::ceil(steps / 2) : steps * kGrowth;
+  }
+}
+
+void SizingSearch::slide_along_ranges(const Goal& goal) {
+  for (std::size_t axis = 0; axis < space_.axes().size(); ++axis) {
+    if (!space_.axes()[axis].is_range()) continue;
+    for (const double direction : {-1.0, 1.0}) slide(goal, axis, direction);
+  }
+}
+
+// Slides the best design along all ranges twice, because a move along one range can create slack for another. Further
+// passes would only make tiny steps along a limit.
+void SizingSearch::polish(const Goal& goal) {
+  constexpr int kMaxPasses = 2;
+  for (int pass = 0; pass < kMaxPasses; ++pass) slide_along_ranges(goal);
+}
+
+// Runs a few designs that promise most for goals with other limits.
+void SizingSearch::search_briefly(const std::vector<Goal>& goals) {
+  constexpr int kPasses = 4;
+  constexpr double kMinBriefPromise = 5 * kMinPromise;
+  for (int pass = 0; pass < kPasses; ++pass) {
+    guide_.learn(points_, result_.designs);
     std::vector<DesignPoint> points;
-    for (std::size_t axis = 0; axis < space_.axes().size(); ++axis) {
-      for (const double value : space_.axes()[axis].neighbours(centre[axis])) {
-        points.push_back(centre);
-        points.back()[axis] = value;
-      }
+    for (const Goal& goal : goals) {
+      const std::optional<DesignGuide::Proposal> proposal = guide_.propose(goal);
+      if (proposal && proposal->promise >= kMinBriefPromise) points.push_back(proposal->point);
     }
     const bool has_new_points = try_points(points);
-    update_best(goal_);
-    return has_new_points;
+    if (!has_new_points) break;
   }
+  for (const Goal& goal : goals) update_best(goal);
+  update_best(goal_);
+}
 
-  // Tries points that are spread over the whole space. If the config refuses them all, it tries a cell of the sweep
-  // that is known to be valid.
-  void try_first_points() {
-    const std::size_t axis_count = space_.axes().size();
-    const std::size_t point_count = 2 * axis_count + kDesignsAtOnce;
-    std::vector<DesignPoint> points;
-    while (points.size() < point_count) points.push_back(space_.next_point());
-    try_points(points);
-    if (designs_run_ == 0) {
-      const std::vector<std::size_t> valid_cell = sweep_->points(sweep_->valid_cell());
-      DesignPoint valid_point;
-      for (std::size_t axis = 0; axis < axis_count; ++axis)
-        valid_point.push_back(space_.axes()[axis].value_of(valid_cell[axis]));
-      try_points({valid_point});
-    }
-    update_best(goal_);
-  }
-
-  // The points that the guide proposes together.
-  struct ProposedBatch {
-    std::vector<DesignPoint> points;
-    double first_promise = 0;
-  };
-
-  [[nodiscard]] ProposedBatch propose_batch() {
-    guide_.learn(points_, result_.designs);
-    ProposedBatch batch;
-    while (batch.points.size() < kDesignsAtOnce) {
-      const std::optional<DesignGuide::Proposal> proposal = guide_.propose(goal_);
-      if (!proposal) break;
-      if (batch.points.empty()) batch.first_promise = proposal->promise;
-      batch.points.push_back(proposal->point);
-    }
-    return batch;
-  }
-
-  // Runs the designs that promise most, batch after batch, until they promise little or the budget is used up.
-  void explore() {
-    constexpr std::size_t kMinPerAxis = 8;
-    constexpr std::size_t kQuietBatches = 2;
-    try_first_points();
-    const std::size_t min_runs = kMinPerAxis * space_.axes().size();
-    const std::size_t max_runs = max_explored_designs(space_);
-    // Limit the points as well. Designs that the config refuses cost no run, but the models grow with them.
-    const std::size_t max_points = 2 * max_runs;
-    std::size_t quiet_batches = 0;  // the last batches in a row that promised little
-    while (designs_run_ < max_runs && points_.size() < max_points) {
-      const bool has_converged = quiet_batches >= kQuietBatches && designs_run_ >= min_runs;
-      if (has_converged) {
-        // End here, unless the best design has untried neighbours. After those, the guide gets one more batch.
-        const bool has_new_neighbours = try_neighbouring_choices();
-        if (!has_new_neighbours) return;
-        quiet_batches = kQuietBatches - 1;
-      }
-      const ProposedBatch batch = propose_batch();
-      const bool has_new_points = try_points(batch.points);
-      if (!has_new_points) return;
-      const bool is_quiet = batch.first_promise < kMinPromise;
-      quiet_batches = is_quiet ? quiet_batches + 1 : 0;
-      update_best(goal_);
-    }
-    try_neighbouring_choices();
-  }
-
-  // Moves the best design in one direction of a range, until the finest step gains nothing. The move grows while it
-  // gains. After a move without a gain, it is halved down to the finest step. That must gain twice before it grows.
-  void slide(const Goal& goal, std::size_t axis, double direction) {
-    constexpr double kGrowth = 3;
-    constexpr int kGainsBeforeGrowth = 2;
-    double steps = 1;       // the length of the move, in finest steps
-    int gains_to_wait = 0;  // so many moves of one step must gain before the move may grow again
-    while (true) {
-      const std::optional<std::size_t> leader = best(goal);
-      if (!leader) return;
-      DesignPoint point = points_[*leader];
-      point[axis] = space_.axes()[axis].moved(point[axis], direction * steps);
-      try_points({point});
-      update_best(goal);
-
-      const bool has_gained = best(goal) != leader;
-      const bool is_finest_step = steps == 1;
-      if (!has_gained) {
-        if (is_finest_step) return;
-        gains_to_wait = kGainsBeforeGrowth;
-      } else if (is_finest_step && gains_to_wait > 0) {
-        --gains_to_wait;
-      }
-      const bool is_shrinking = gains_to_wait > 0;
-      steps = is_shrinking ? std::ceil(steps / 2) : steps * kGrowth;
-    }
-  }
-
-  void slide_along_ranges(const Goal& goal) {
-    for (std::size_t axis = 0; axis < space_.axes().size(); ++axis) {
-      if (!space_.axes()[axis].is_range()) continue;
-      for (const double direction : {-1.0, 1.0}) slide(goal, axis, direction);
-    }
-  }
-
-  // Slides the best design along all ranges twice, because a move along one range can create slack for another. Further
-  // passes would only make tiny steps along a limit.
-  void polish(const Goal& goal) {
-    constexpr int kMaxPasses = 2;
-    for (int pass = 0; pass < kMaxPasses; ++pass) slide_along_ranges(goal);
-  }
-
-  // Runs a few designs that promise most for goals with other limits.
-  void search_briefly(const std::vector<Goal>& goals) {
-    constexpr int kPasses = 4;
-    constexpr double kMinBriefPromise = 5 * kMinPromise;
-    for (int pass = 0; pass < kPasses; ++pass) {
-      guide_.learn(points_, result_.designs);
-      std::vector<DesignPoint> points;
-      for (const Goal& goal : goals) {
-        const std::optional<DesignGuide::Proposal> proposal = guide_.propose(goal);
-        if (proposal && proposal->promise >= kMinBriefPromise) points.push_back(proposal->point);
-      }
-      const bool has_new_points = try_points(points);
-      if (!has_new_points) break;
-    }
-    for (const Goal& goal : goals) update_best(goal);
-    update_best(goal_);
-  }
-
-  // Tries designs that are far from the best one, and goes on from a better one. A figure can jump, for example where
-  // one slow miner decides. The fitted models and short moves miss a better design beyond such a jump.
-  void search_across_axes() {
-    constexpr std::size_t kMaxPasses = 8;
-    const std::size_t max_explored = max_explored_designs(space_);
-    for (std::size_t pass = 0; pass < kMaxPasses; ++pass) {
-      const std::optional<std::size_t> leader = best(goal_);
-      if (!leader) return;
-      std::vector<DesignPoint> points = points_across(space_, points_[*leader], pass);
-      std::erase_if(points, [this](const DesignPoint& point) { return was_tried(point); });
-
-      // Stop at the budget: 1.5 times that of the exploration, or 3 times while no design meets the goal. To say
-      // wrongly that none does is the worst answer.
-      const std::size_t max_runs = is_met(goal_) ? 3 * max_explored / 2 : 3 * max_explored;
-      if (designs_run_ + points.size() > max_runs) return;
-      try_points(points);
-      update_best(goal_);
-
-      const bool has_leader_held = is_met(goal_) && best(goal_) == leader;
-      if (has_leader_held) return;
-      search_briefly({goal_});
-      if (best(goal_) != leader) polish(goal_);
-    }
-  }
-
-  // Tries the best design with one range at a time moved by 10 % and 15 %, up and down. The limits of these goals have
-  // moved by about as much, so such a design often meets one that the guide's models are too rough to find.
-  void try_nearby_designs(const std::vector<Goal>& goals) {
+// Tries designs that are far from the best one, and goes on from a better one. A figure can jump, for example where
+// one slow miner decides. The fitted models and short moves miss a better design beyond such a jump.
+void SizingSearch::search_across_axes() {
+  constexpr std::size_t kMaxPasses = 8;
+  const std::size_t max_explored = max_explored_designs(space_);
+  for (std::size_t pass = 0; pass < kMaxPasses; ++pass) {
     const std::optional<std::size_t> leader = best(goal_);
-    if (!leader || goals.empty()) return;
-    const DesignPoint& centre = points_[*leader];
-    std::vector<DesignPoint> points;
-    for (std::size_t axis = 0; axis < space_.axes().size(); ++axis) {
-      const SearchAxis& range = space_.axes()[axis];
-      if (!range.is_range()) continue;
-      for (const double share : {-1.5 * kLimitStep, -kLimitStep, kLimitStep, 1.5 * kLimitStep}) {
-        // Going through the position rounds the value, and keeps it within the range.
-        const double position = range.position(centre[axis] * (1 + share));
-        points.push_back(centre);
-        points.back()[axis] = range.value_at(position);
-      }
-    }
+    if (!leader) return;
+    std::vector<DesignPoint> points = points_across(space_, points_[*leader], pass);
+    std::erase_if(points, [this](const DesignPoint& point) { return was_tried(point); });
+
+    // Stop at the budget: 1.5 times that of the exploration, or 3 times while no design meets the goal. To say
+    // wrongly that none does is the worst answer.
+    const std::size_t max_runs = is_met(goal_) ? 3 * max_explored / 2 : 3 * max_explored;
+    if (designs_run_ + points.size() > max_runs) return;
     try_points(points);
-    for (const Goal& goal : goals) update_best(goal);
     update_best(goal_);
-  }
 
-  // Searches briefly with each written limit a tenth looser and tighter, so that the answer can say what it costs.
-  void try_other_limits() {
-    std::vector<Goal> goals;
-    for (std::size_t i = 0; i < goal_.requirements.size(); ++i) {
-      if (goal_.requirements[i].is_implied) continue;
-      for (const double share : {kLimitStep, -kLimitStep}) goals.push_back(goal_.loosened(i, share));
+    const bool has_leader_held = is_met(goal_) && best(goal_) == leader;
+    if (has_leader_held) return;
+    search_briefly({goal_});
+    if (best(goal_) != leader) polish(goal_);
+  }
+}
+
+// Tries the best design with one range at a time moved by 10 % and 15 %, up and down. The limits of these goals have
+// moved by about as much, so such a design often meets one that the guide's models are too rough to find.
+void SizingSearch::try_nearby_designs(const std::vector<Goal>& goals) {
+  const std::optional<std::size_t> leader = best(goal_);
+  if (!leader || goals.empty()) return;
+  const DesignPoint& centre = points_[*leader];
+  std::vector<DesignPoint> points;
+  for (std::size_t axis = 0; axis < space_.axes().size(); ++axis) {
+    const SearchAxis& range = space_.axes()[axis];
+    if (!range.is_range()) continue;
+    for (const double share : {-1.5 * kLimitStep, -kLimitStep, kLimitStep, 1.5 * kLimitStep}) {
+      // Going through the position rounds the value, and keeps it within the range.
+      const double position = range.position(centre[axis] * (1 + share));
+      points.push_back(centre);
+      points.back()[axis] = range.value_at(position);
     }
-    search_briefly(goals);
-    try_nearby_designs(goals);
-
-    // Refine each answer that differs from the main one. A design that the models have proposed for another limit may
-    // be far from the best one for it.
-    const std::size_t max_runs = 2 * max_explored_designs(space_);
-    for (const Goal& goal : goals) {
-      const bool has_other_answer = is_met(goal) && best(goal) != best(goal_);
-      if (has_other_answer && designs_run_ < max_runs) slide_along_ranges(goal);
-    }
-    update_best(goal_);
   }
+  try_points(points);
+  for (const Goal& goal : goals) update_best(goal);
+  update_best(goal_);
+}
 
-  // Searches again with stricter limits, and returns the best design for them. Each limit that has failed the check
-  // moves by the difference between the study's seeds and the new ones, plus `errors` standard errors.
-  // \param stricter receives the moved limits, and keeps its other ones from earlier calls.
-  std::optional<std::size_t> with_more_slack(Goal& stricter, const DesignCheck& failed, double errors) {
-    // Read the design's figures twice: `failed` has its runs under new seeds, and `result_` those of the search.
-    const std::optional<Criteria> on_new_seeds = criteria_of(goal_, failed.design);
-    const std::optional<Criteria> on_old_seeds = criteria_of(goal_, result_.designs[failed.index]);
-    if (!on_new_seeds || !on_old_seeds) return std::nullopt;
-    const Sample sample = sample_of(goal_, failed.design);
-    for (std::size_t i = 0; i < goal_.requirements.size(); ++i) {
-      // Skip a limit that has not caused the failure: its ruling, the outcome of its test, is better than that of the
-      // whole design. A greater Ruling is a better one.
-      const bool has_better_ruling = sample.constraints[i].ruling() > failed.ruling;
-      if (has_better_ruling) continue;
-      const Requirement& requirement = goal_.requirements[i];
-      const std::size_t criterion = i + 1;  // Criterion 0 is the objective.
-      double slack = std::abs((*on_new_seeds)[criterion] - (*on_old_seeds)[criterion]);
-      // Add the standard errors. Only a requirement on useful work has `work`, and it has no metric with such an error.
-      if (!requirement.work) slack += errors * error_of_mean(failed.design, requirement.figure.metric);
-      // Move the limit from where the original goal has it, so that the shifts of several calls do not add up.
-      const double shift = requirement.is_upper_limit() ? -slack : slack;
-      stricter = stricter.with_limit(i, requirement.condition.limit + shift);
-    }
-    search_briefly({stricter});
-    if (is_met(stricter)) polish(stricter);
-    return best(stricter);  // If no design leaves that much slack, the closest one may still hold.
+// Searches briefly with each written limit a tenth looser and tighter, so that the answer can say what it costs.
+void SizingSearch::try_other_limits() {
+  std::vector<Goal> goals;
+  for (std::size_t i = 0; i < goal_.requirements.size(); ++i) {
+    if (goal_.requirements[i].is_implied) continue;
+    for (const double share : {kLimitStep, -kLimitStep}) goals.push_back(goal_.loosened(i, share));
   }
+  search_briefly(goals);
+  try_nearby_designs(goals);
 
-  // Tries the point with a margin on each of its time limits, and returns the index of that design.
-  std::size_t with_longer_limits(DesignPoint point) {
-    for (std::size_t axis = 0; axis < point.size(); ++axis) point[axis] = space_.axes()[axis].with_margin(point[axis]);
-    try_points({point});
-    const auto found = std::ranges::find(points_, point);
-    return static_cast<std::size_t>(found - points_.begin());
+  // Refine each answer that differs from the main one. A design that the models have proposed for another limit may
+  // be far from the best one for it.
+  const std::size_t max_runs = 2 * max_explored_designs(space_);
+  for (const Goal& goal : goals) {
+    const bool has_other_answer = is_met(goal) && best(goal) != best(goal_);
+    if (has_other_answer && designs_run_ < max_runs) slide_along_ranges(goal);
   }
+  update_best(goal_);
+}
 
-  // Lets the judge test the chosen design on new seeds, and proposes a safer design after each test that fails.
-  void check(const std::optional<JudgeRules>& old_rules) {
-    constexpr std::uint64_t kMinSeeds = 3;
-    constexpr double kErrorsOfSlack = 4;
-    Goal stricter = goal_;
-    const auto config = [this](std::size_t index) { return sweep_->config_with(result_.designs[index].changes); };
-    const auto add_runs = [this](std::size_t, Design& design, SeedRange seeds, Hardware hardware) {
-      const WantedRuns wanted{.design = &design, .first = seeds.first, .count = seeds.count, .hardware = hardware};
-      return runs_->fill(goal_.layout, {&wanted, 1});
-    };
-    const auto propose = [&](const DesignCheck& failed) -> std::optional<std::size_t> {
-      // Lengthen the time limits if slower hardware has caused the failure. Otherwise tighten the goal.
-      const bool has_slower_runs = !failed.slower.runs.empty();
-      const bool fails_only_if_slower =
-          has_slower_runs && ruling_on(sample_of(goal_, failed.design)) == Ruling::confirmed;
-      if (fails_only_if_slower || failed.ruling == Ruling::no_margin) return with_longer_limits(points_[failed.index]);
-      // An old journal has only the designs that its release proposed, with a slack of one standard error.
-      const double standard_errors = old_rules ? 1 : kErrorsOfSlack;
-      return with_more_slack(stricter, failed, standard_errors);
-    };
-    SearchRuns* const long_runs = varies_rounds(sweep_->axes()) ? nullptr : &runs_->search_runs();
-    const DesignTools tools{
-        .config = config, .fill = add_runs, .propose = propose, .old_rules = old_rules, .long_runs = long_runs};
-    const SeedRange new_seeds{.first = seeds_, .count = std::clamp(seeds_, kMinSeeds, kMaxNewSeeds)};
-    const bool has_all_runs = check_designs(goal_, new_seeds, tools, result_);
-    if (!has_all_runs) throw RunsAreMissing{};
+// Searches again with stricter limits, and returns the best design for them. Each limit that has failed the check
+// moves by the difference between the study's seeds and the new ones, plus `errors` standard errors.
+// \param stricter receives the moved limits, and keeps its other ones from earlier calls.
+std::optional<std::size_t> SizingSearch::with_more_slack(Goal& stricter, const DesignCheck& failed, double errors) {
+  // Read the design's figures twice: `failed` has its runs under new seeds, and `result_` those of the search.
+  const std::optional<Criteria> on_new_seeds = criteria_of(goal_, failed.design);
+  const std::optional<Criteria> on_old_seeds = criteria_of(goal_, result_.designs[failed.index]);
+  if (!on_new_seeds || !on_old_seeds) return std::nullopt;
+  const Sample sample = sample_of(goal_, failed.design);
+  for (std::size_t i = 0; i < goal_.requirements.size(); ++i) {
+    // Skip a limit that has not caused the failure: its ruling, the outcome of its test, is better than that of the
+    // whole design. A greater Ruling is a better one.
+    const bool has_better_ruling = sample.constraints[i].ruling() > failed.ruling;
+    if (has_better_ruling) continue;
+    const Requirement& requirement = goal_.requirements[i];
+    const std::size_t criterion = i + 1;  // Criterion 0 is the objective.
+    double slack = std::abs((*on_new_seeds)[criterion] - (*on_old_seeds)[criterion]);
+    // Add the standard errors. Only a requirement on useful work has `work`, and it has no metric with such an error.
+    if (!requirement.work) slack += errors * error_of_mean(failed.design, requirement.figure.metric);
+    // Move the limit from where the original goal has it, so that the shifts of several calls do not add up.
+    const double shift = requirement.is_upper_limit() ? -slack : slack;
+    stricter = stricter.with_limit(i, requirement.condition.limit + shift);
   }
+  search_briefly({stricter});
+  if (is_met(stricter)) polish(stricter);
+  return best(stricter);  // If no design leaves that much slack, the closest one may still hold.
+}
 
-  // Sets the outcome, and lists the ranges at whose end the chosen design lies.
-  void conclude() {
-    result_.outcome = PlanOutcome::out_of_reach;
-    if (!result_.chosen) return;
-    const std::vector<SearchAxis>& axes = space_.axes();
-    const DesignPoint& point = points_[*result_.chosen];
-    for (std::size_t axis = 0; axis < axes.size(); ++axis)
-      if (axes[axis].is_at_end(point[axis])) result_.axes_at_end.push_back(axis);
-    const std::optional<Criteria> criteria = criteria_of(goal_, result_.designs[*result_.chosen]);
-    if (!criteria || !standing_of(goal_, criteria).meets()) return;
+// Tries the point with a margin on each of its time limits, and returns the index of that design.
+std::size_t SizingSearch::with_longer_limits(DesignPoint point) {
+  for (std::size_t axis = 0; axis < point.size(); ++axis) point[axis] = space_.axes()[axis].with_margin(point[axis]);
+  try_points({point});
+  const auto found = std::ranges::find(points_, point);
+  return static_cast<std::size_t>(found - points_.begin());
+}
 
-    // The design is at a bound if it lies at an end of every range, and no condition keeps it from being better.
-    const auto range_count = std::ranges::count_if(axes, &SearchAxis::is_range);
-    const bool is_at_all_ends = range_count > 0 && std::ssize(result_.axes_at_end) == range_count;
-    const bool is_at_bound = is_at_all_ends && std::ranges::none_of(trade_offs_of(goal_, result_), &TradeOff::binds);
-    result_.outcome = is_at_bound ? PlanOutcome::at_bound : PlanOutcome::found;
-  }
+// Lets the judge test the chosen design on new seeds, and proposes a safer design after each test that fails.
+void SizingSearch::check(const std::optional<JudgeRules>& old_rules) {
+  constexpr std::uint64_t kMinSeeds = 3;
+  constexpr double kErrorsOfSlack = 4;
+  Goal stricter = goal_;
+  const auto config = [this](std::size_t index) { return sweep_->config_with(result_.designs[index].changes); };
+  const auto add_runs = [this](std::size_t, Design& design, SeedRange seeds, Hardware hardware) {
+    const WantedRuns wanted{.design = &design, .first = seeds.first, .count = seeds.count, .hardware = hardware};
+    return runs_->fill(goal_.layout, {&wanted, 1});
+  };
+  const auto propose = [&](const DesignCheck& failed) -> std::optional<std::size_t> {
+    // Lengthen the time limits if slower hardware has caused the failure. Otherwise tighten the goal.
+    const bool has_slower_runs = !failed.slower.runs.empty();
+    const bool fails_only_if_slower =
+        has_slower_runs && ruling_on(sample_of(goal_, failed.design)) == Ruling::confirmed;
+    if (fails_only_if_slower || failed.ruling == Ruling::no_margin) return with_longer_limits(points_[failed.index]);
+    // An old journal has only the designs that its release proposed, with a slack of one standard error.
+    const double standard_errors = old_rules ? 1 : kErrorsOfSlack;
+    return with_more_slack(stricter, failed, standard_errors);
+  };
+  SearchRuns* const long_runs = varies_rounds(sweep_->axes()) ? nullptr : &runs_->search_runs();
+  const DesignTools tools{
+      .config = config, .fill = add_runs, .propose = propose, .old_rules = old_rules, .long_runs = long_runs};
+  const SeedRange new_seeds{.first = seeds_, .count = std::clamp(seeds_, kMinSeeds, kMaxNewSeeds)};
+  const bool has_all_runs = check_designs(goal_, new_seeds, tools, result_);
+  if (!has_all_runs) throw RunsAreMissing{};
+}
 
-  const Sweep* sweep_;
-  Goal goal_;
-  DesignRuns* runs_;
-  std::uint64_t seeds_;
-  DesignSpace space_;
-  DesignGuide guide_;
-  std::vector<DesignPoint> points_;  // [designs]
-  std::size_t designs_run_ = 0;
-  int rivals_left_ = 6;  // so many more may get all seeds in give_seeds_to_most_work() for leading only the means
-  SearchResult result_;
-};
+// Sets the outcome, and lists the ranges at whose end the chosen design lies.
+void SizingSearch::conclude() {
+  result_.outcome = PlanOutcome::out_of_reach;
+  if (!result_.chosen) return;
+  const std::vector<SearchAxis>& axes = space_.axes();
+  const DesignPoint& point = points_[*result_.chosen];
+  for (std::size_t axis = 0; axis < axes.size(); ++axis)
+    if (axes[axis].is_at_end(point[axis])) result_.axes_at_end.push_back(axis);
+  const std::optional<Criteria> criteria = criteria_of(goal_, result_.designs[*result_.chosen]);
+  if (!criteria || !standing_of(goal_, criteria).meets()) return;
 
-}  // namespace
+  // The design is at a bound if it lies at an end of every range, and no condition keeps it from being better.
+  const auto range_count = std::ranges::count_if(axes, &SearchAxis::is_range);
+  const bool is_at_all_ends = range_count > 0 && std::ssize(result_.axes_at_end) == range_count;
+  const bool is_at_bound = is_at_all_ends && std::ranges::none_of(trade_offs_of(goal_, result_), &TradeOff::binds);
+  result_.outcome = is_at_bound ? PlanOutcome::at_bound : PlanOutcome::found;
+}
 
 SearchResult search_designs(const Sweep& sweep, const Goal& goal, DesignRuns& runs,
                             const std::optional<JudgeRules>& old_rules) {

@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+/// What the search for reliefs, which change.hpp declares, shares with the code that applies them.
+#pragma once
+
+#include "stakemine/config/relief.hpp"
+#include "stakemine/config/value.hpp"
+
+namespace stakemine::study {
+
+using ReliefKind = config::Relief::Kind;
+
+/// Returns the value that a relief of the kind `becomes` gives to its field. It is parsed as by `--set`, with any path.
+[[nodiscard]] config::Value switched_value(const config::Relief& relief);
+
+}  // namespace stakemine::study
