@@ -35,7 +35,9 @@ class TableOfTimes final : public Screening {
   explicit TableOfTimes(const ScaleStudy& study) : Screening(study, study.sizes().back()) {}
 
   SettingMenu* menu(std::uint64_t nodes) override {
-    const WrittenSize size{.config = base_of_size(study(), nodes), .run = run_of(1), .reliefs = {}, .limiting = {}};
+    if (menus_.contains(nodes)) return &menus_.at(nodes);
+    const experiment::ExperimentConfig config = base_of_size(study(), nodes);
+    const WrittenSize size{.config = config, .run = run_of(1), .reliefs = reliefs_of(config), .limiting = {}};
     return &menus_.try_emplace(nodes, size).first->second;
   }
   bool is_vetoed(const ScaleDesign& design) override { return !vetoed.empty() && has_values(applied(design), vetoed); }
@@ -105,7 +107,9 @@ TEST_F(SearchOnTable, AChangeMustGainFourPercent) {
 
 TEST_F(SearchOnTable, TheClimbCombinesGainsAndGivesBackIdleCompanions) {
   table.effects = {{{by_speed}, 0.8}, {{guided}, 0.5}};  // The queue is only tried together with backups.
-  EXPECT_EQ(end_of_climb(), (ScaleDesign{64, {{Setting::weighting, "speed"}, {Setting::queue, "guided"}}}));
+  const AppliedDesign& end = table.applied(end_of_climb());
+  EXPECT_TRUE(has_values(end, {by_speed, guided})) << end.text;
+  EXPECT_EQ(end.entries.size(), 2U) << end.text;
 }
 
 TEST_F(SearchOnTable, TheClimbFindsAPeakBetweenTheListedSizes) {
