@@ -232,7 +232,8 @@ TEST(LimitSearch, GivesIdleMinersFinerShardsOfTheSameJob) {
 TEST(LimitSearch, PrefersAShorterDeadlineToANetworkWithoutLosses) {
   const Found found = find(study_of({"/faults/loss/rate=0.015", "/protocol/deadline=60 s"}, {200}));
   EXPECT_EQ(found.best.kind, AdviceKind::design);
-  EXPECT_THAT(texts_of(found), Contains("/protocol/deadline=6.2s /protocol/reassign=8")) << "with TCP, a calm round takes 4.1 s";
+  EXPECT_THAT(texts_of(found), Contains("/protocol/deadline=6.2s /protocol/reassign=8"))
+      << "with TCP, a calm round takes 4.1 s";
   EXPECT_GT(gain_without(found, "faults"), 14);
 }
 
