@@ -15,7 +15,7 @@ constexpr std::uint64_t kMaxMiners = 100'000;
 constexpr Round kMaxRounds = 100;
 // Maximum number of updates in all sampled rounds; more would slow the run down noticeably.
 constexpr std::uint64_t kMaxUpdates = 200'000;
-constexpr std::size_t kMaxTimedRows = 40, kMaxArrivals = 200;
+constexpr std::size_t kMaxRows = 40, kMaxArrivals = 200;
 
 // Returns the k-th of `shown` evenly spaced indices in [0, count), which include the first and the last.
 std::size_t evenly(std::size_t k, std::size_t shown, std::size_t count) {
@@ -153,7 +153,7 @@ void RoundTimes::make_timeline(const protocol::RoundWaits& waits) {
   timeline.arrived = timeline.arrivals_s.size();
 
   std::set<std::size_t> shown;
-  const std::size_t rows = std::min(kMaxTimedRows, request.actor.size());
+  const std::size_t rows = std::min(kMaxRows, request.actor.size());
   for (std::size_t k = 0; k < rows; ++k) shown.insert(evenly(k, rows, request.actor.size()));
   const auto show = [&](std::optional<MinerIndex> miner) {
     const auto found = std::ranges::lower_bound(request.actor, miner.value_or(0), {}, protocol::miner_of);

@@ -57,15 +57,16 @@ void warn_of_rounding(const ExperimentConfig& config, RunResult& result) {
 
 // Any free miner takes a chunk, however slow it is.
 bool waits_for_slow_chunk(const ExperimentConfig& config, const Summary& summary) {
-  constexpr double kMax = 0.5;
+  constexpr double kMajorShare = 0.5;
   const auto& rules = config.protocol.dispatch;
   if (!rules || !rules->steal || rules->backups > 0 || protocol::queue_of(config.protocol).sizes_chunks) return false;
   if (config.protocol.has_heartbeats() && has_sized_chunks(config)) return false;  // One backup is implied.
   // Backups would not help if checks take most of the time, because only the drawn miner may do a check.
-  if (summary.verification && summary.verification->checking_s > kMax * summary.virtual_time_s) return false;
-  return summary.waits && summary.parallel_efficiency.value_or(1) < kMax &&
-         std::ranges::any_of(summary.waits->causes,
-                             [](const WaitCause& cause) { return cause.name == "slow_miner" && cause.share > kMax; });
+  if (summary.verification && summary.verification->checking_s > kMajorShare * summary.virtual_time_s) return false;
+  return summary.waits && summary.parallel_efficiency.value_or(1) < kMajorShare &&
+         std::ranges::any_of(summary.waits->causes, [](const WaitCause& cause) {
+           return cause.name == "slow_miner" && cause.share > kMajorShare;
+         });
 }
 
 }  // namespace

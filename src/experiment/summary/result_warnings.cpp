@@ -117,12 +117,12 @@ class ResultWarnings {
   // A model can order rows well although its accuracy is that of a guess. With class weights, it gives up accuracy to
   // get most rows of both classes right, which needs no warning.
   void check_threshold(const learning::ClassifierScores& scores, const learning::TestRows& rows) {
-    constexpr double kMaxRows = 0.6;
+    constexpr double kMinShareRight = 0.6;
     if (scores.threshold || scores.positive.empty() || !scores.figures.auc || !summary_.test_accuracy) return;
     const auto accuracy =
         statistics::share_interval(*summary_.test_accuracy, rows.independent(rows.effective_for_accuracy));
     if (accuracy.low <= rows.most_frequent_class &&
-        std::min(scores.figures.sensitivity, scores.figures.specificity) < kMaxRows)
+        std::min(scores.figures.sensitivity, scores.figures.specificity) < kMinShareRight)
       warn_of(
           "threshold",
           fmt::format(R"(the sensitivity is {:.1f} % and the specificity {:.1f} % for the class "{}"; for another )"
