@@ -29,7 +29,7 @@ std::vector<std::size_t> LaneLog::begin_batch(const Assignments& assignments) {
     std::iota(all.begin(), all.end(), std::size_t{0});
     return all;
   }
-  // Of a large request, keep only the assignments of the watched miners.
+  // The request is large, so keep only the assignments of the watched miners.
   has_dropped_ = true;
   std::vector<std::size_t> wanted;
   for (const MinerIndex miner : watched_) {

@@ -37,7 +37,7 @@ OffenceBook::Judged OffenceBook::judge(const RoundState& round) {
   // it includes jail or a correlated penalty, which cannot be scaled.
   const bool is_divisible = penalties_.jail_rounds == 0 && penalties_.correlated.correlation == 0;
   for (const RoundOffence& offence : round.offences) {
-    // What cannot be scaled applies in full, but only with the probability `share`.
+    // A penalty that cannot be scaled applies in full, but only with the probability `share`.
     const bool counts_in_full = offence.is_drawn;
     if (counts_in_full) judged.offenders.push_back(offence.holder);
     const bool is_slashed = parts_.payroll.setup().slashing && (is_divisible || counts_in_full);

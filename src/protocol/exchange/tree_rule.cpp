@@ -32,7 +32,7 @@ struct TreeRule::Level {
   }
 };
 
-/// What the parents of one level have made of their updates.
+/// Holds the results into which the parents of one level have combined their updates.
 struct TreeRule::CombinedLevel {
   Level next;                          ///< Their results are the updates of the next level.
   std::vector<std::size_t> result_of;  ///< [updates] the update of `next` that contains each

@@ -50,7 +50,7 @@ class LiveNetwork {
   [[nodiscard]] bool has_busy_nodes() const { return !posted_.empty(); }
 
  private:
-  /// How a message crosses the network. It is lost if its arrival is kNever.
+  /// Describes how a message crosses the network. The message is lost if its arrival is kNever.
   struct Passage {
     VirtualTime arrival = kNever;
     std::uint8_t copies = 1;

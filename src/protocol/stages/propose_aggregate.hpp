@@ -41,7 +41,8 @@ class ProposeAggregate final : public RoundStage {
   }
 
  private:
-  /// What the leader is sending: the aggregate, or the updates for the checks. An early vote sends both in `checks`.
+  /// Says whether the leader is sending the aggregate, or the updates for the checks.
+  /// An early vote sends both in `checks`.
   enum class Step { aggregate, checks };
   using Delivery = ValidatorTransfer::Delivery;
 

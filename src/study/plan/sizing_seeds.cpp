@@ -122,7 +122,8 @@ void SizingSearch::give_seeds_to_challengers(const Goal& goal) {
   while (Design* const challenger = likeliest_challenger(goal)) give_all_seeds(*challenger);
 }
 
-// Of the designs that lack seeds and may beat the best one, returns that with the best estimate. Null if none may.
+// Looks among the designs that lack seeds and may beat the best one. Returns the one with the best estimate, or null if
+// there is none.
 Design* SizingSearch::likeliest_challenger(const Goal& goal) {
   constexpr double kDeviations = 2;
   const SeedCorrection correction{goal_, result_.designs};

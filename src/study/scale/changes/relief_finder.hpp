@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What the search for reliefs, which change.hpp declares, shares with the code that applies them.
+/// Declares the parts that the search for reliefs (change.hpp) shares with the code that applies them.
 #pragma once
 
 #include "stakemine/config/relief.hpp"
