@@ -17,9 +17,10 @@ stakemine_module(NAME study
           scale/changes/levelling.cpp scale/changes/queue_settings.cpp scale/changes/recovery_settings.cpp
           scale/changes/scaled_values.cpp scale/changes/setting_menu.cpp scale/changes/settings.cpp
           scale/changes/split_settings.cpp scale/changes/time_limit_settings.cpp
-          scale/evaluate/comparison.cpp scale/evaluate/confirmation.cpp scale/evaluate/designs.cpp
-          scale/evaluate/evaluator.cpp scale/evaluate/miniature.cpp
-          scale/evaluate/probes.cpp scale/evaluate/screening.cpp scale/evaluate/vetoes.cpp
+          scale/evaluate/calm_runs.cpp scale/evaluate/comparison.cpp scale/evaluate/confirmation.cpp
+          scale/evaluate/designs.cpp scale/evaluate/evaluator.cpp scale/evaluate/judged_change.cpp
+          scale/evaluate/miniature.cpp scale/evaluate/probes.cpp scale/evaluate/promise.cpp
+          scale/evaluate/screening.cpp scale/evaluate/vetoes.cpp
           scale/explain/bottlenecks.cpp
           scale/explain/curve_checks.cpp scale/explain/relief_search.cpp scale/explain/remedies.cpp
           scale/explain/size_search.cpp

@@ -2,7 +2,6 @@
 #include "study/scale/evaluate/evaluator.hpp"
 
 #include "stakemine/adversary/behavior.hpp"
-#include "stakemine/consensus/consensus_rule.hpp"
 
 #include "study/runs/random_draws.hpp"
 
@@ -17,12 +16,6 @@ constexpr double kMessagesOfScreening = 2e4;
 constexpr double kMessagesOfRace = 1e5;
 // The seeds of races and of the veto lie so far behind those of the curve that no promise reaches them.
 constexpr std::uint64_t kDistantSeeds = 10'000;
-constexpr double kNoDeadlineS = 1e7;  // a time limit so long that it stands for none
-
-std::optional<consensus::RatingOptions> ratings_of(const experiment::ExperimentConfig& config) {
-  if (!config.consensus) return std::nullopt;
-  return config.consensus.make()->ratings();
-}
 
 // Returns how many rounds or seeds, each with `messages`, fit into `max_messages`. The result is raised to `min_count`,
 // and then lowered to `max_count`.
@@ -41,12 +34,6 @@ bool is_like_whole_run(const std::optional<Probe>& start, const Probe& whole) {
   const bool has_similar_rounds = longer <= kMaxRatioOfRounds * shorter;
   const bool has_similar_loss = std::abs(start->useful_share - whole.useful_share) <= kMaxDifferenceOfUsefulShares;
   return has_similar_rounds && has_similar_loss;
-}
-
-std::vector<config::Override> without_faults(std::vector<config::Override> set) {
-  std::erase_if(set, [](const config::Override& change) { return change.path.front() == "faults"; });
-  set.push_back({{"faults"}, config::Value::make_object()});
-  return set;
 }
 
 bool has_cheats(const experiment::ExperimentConfig& config) {
@@ -172,6 +159,11 @@ Extent Evaluator::within_budget(std::uint64_t nodes, const Change& change, Exten
   return wanted;
 }
 
+Extent Evaluator::extent_of_confirmation(std::uint64_t nodes, const Change& change, Length length) {
+  constexpr std::uint64_t kMinSeeds = 3;  // So many still give a useful interval.
+  return within_budget(nodes, change, {unused_seeds(nodes), rounds(length)}, kMinSeeds);
+}
+
 std::uint64_t Evaluator::rounds(Length length) const {
   if (length == Length::written) return study_.base().rounds;
   const bool needs_whole_run = length == Length::whole || (length == Length::screening && keeps_rounds_);
@@ -180,9 +172,9 @@ std::uint64_t Evaluator::rounds(Length length) const {
 
 // Returns seeds that lie far behind those of the curve and of all confirmations, for any number of repetitions.
 SeedRange Evaluator::seeds_of_race(std::uint64_t count) const {
-  constexpr std::uint64_t kReservedPerRepetition = 8;
-  const std::uint64_t reserved_seeds = kReservedPerRepetition * study_.options().repetitions.value_or(0);
-  return {.first = reserved_seeds + kDistantSeeds, .count = count};
+  constexpr std::uint64_t kSkippedPerRepetition = 8;
+  const std::uint64_t skipped_seeds = kSkippedPerRepetition * study_.options().repetitions.value_or(0);
+  return {.first = skipped_seeds + kDistantSeeds, .count = count};
 }
 
 SeedRange Evaluator::seeds_of_veto(std::uint64_t count) const {
@@ -204,6 +196,12 @@ bool Evaluator::has_chosen_with(SeedRange seeds) const {
 std::vector<config::Override> Evaluator::with_rounds(const Change& change, std::uint64_t rounds) const {
   std::vector<config::Override> set = overrides_of(change);
   if (rounds != study_.base().rounds) set.push_back({{"rounds"}, rounds});
+  return set;
+}
+
+std::vector<config::Override> Evaluator::without_faults(std::vector<config::Override> set) {
+  std::erase_if(set, [](const config::Override& change) { return change.path.front() == "faults"; });
+  set.push_back({{"faults"}, config::Value::make_object()});
   return set;
 }
 
@@ -296,85 +294,6 @@ std::vector<ProbePair> Evaluator::pairs_on_curve(std::uint64_t nodes, const Chan
 
 std::vector<ProbePair> Evaluator::pairs_in_miniature(std::uint64_t nodes, const Change& change) {
   return pairs(nodes, change, {{0, kSearchSeeds}, rounds(Length::written), Fidelity::miniature});
-}
-
-// Returns the overrides of a change for a *calm* run, which has no time limits, faults, stragglers or silent
-// validators.
-std::vector<config::Override> Evaluator::made_calm(Change change, std::uint64_t rounds) const {
-  std::erase_if(change, is_time_limit);
-  std::vector<config::Override> set = without_faults(with_rounds(change, rounds));
-  set.push_back({{"protocol", "deadline"}, kNoDeadlineS});
-  // Make the run synchronous, because only such a round waits for the slowest miner and for all votes.
-  if (study_.base().protocol.is_asynchronous()) {
-    set.push_back({{"protocol", "mode"}, "synchronous"});
-    set.push_back({{"protocol", "asynchronous"}, config::Value{}});  // Null removes the field.
-  }
-
-  const std::vector<experiment::MinerGroup>& miners = study_.base().miners;
-  for (std::size_t group = 0; group < miners.size(); ++group) {
-    const bool has_stragglers = !miners[group].slowdown.make()->keeps_speed();
-    if (has_stragglers) set.push_back({{"miners", std::to_string(group), "slowdown"}, "none"});
-  }
-
-  // Let the silent validators answer. The behavior "lazy" rates in no time, but it needs a consensus with ratings.
-  const char* const answering_behavior = ratings_of(study_.base()) ? "lazy" : "honest";
-  const auto& validators = study_.base().validators;
-  for (std::size_t group = 0; group < validators.size(); ++group) {
-    const bool is_silent = validators[group].behavior.make()->voting() == consensus::VotingBehavior::silent;
-    if (is_silent) set.push_back({{"validators", std::to_string(group), "behavior"}, answering_behavior});
-  }
-  return set;
-}
-
-// Runs the first seed with added TCP, because a time limit must leave time for it in a real network. If the config has
-// TCP already, or has no result with it, the run gets only `set`.
-std::optional<Probe> Evaluator::calm_run(std::uint64_t nodes, const std::vector<config::Override>& set,
-                                         Fidelity fidelity) {
-  const ProbeRequest request{.nodes = nodes, .set = set, .fidelity = fidelity};
-  const std::optional<config::Override> tcp = added_tcp(study_.base());
-  if (tcp) {
-    ProbeRequest with_tcp = request;
-    with_tcp.set.push_back(*tcp);
-    std::optional<Probe> run = probes_.run(with_tcp);
-    if (run) return run;
-  }
-  return probes_.run(request);
-}
-
-// Returns the shortest time to which a time limit may be fitted.
-double Evaluator::shortest_wait_s(std::uint64_t nodes, const Probe& calm) const {
-  // The coordinator must have the time to handle one message of each miner.
-  const double all_messages_s = static_cast<double>(nodes) * study_.base().protocol.message_time_s.value_or(0);
-  // Allow two round trips, so that a time limit of 1.5 times the result still holds if all latencies double.
-  return std::max(2 * calm.round_trip_s, all_messages_s);
-}
-
-std::optional<double> Evaluator::time_of_work_s(std::uint64_t nodes, const Change& change, double share_of_round,
-                                                Fidelity fidelity) {
-  // Try a single round, and then the config's rounds. A single round is illegal if an epoch has several.
-  for (const std::uint64_t rounds : {std::uint64_t{1}, study_.base().rounds}) {
-    const std::optional<Probe> calm = calm_run(nodes, made_calm(change, rounds), fidelity);
-    if (!calm) continue;
-    const double round_s = calm->round_s.value_or(kNoDeadlineS);
-    if (round_s >= kNoDeadlineS) return std::nullopt;  // The round never ends by itself.
-    return std::max(share_of_round * round_s, shortest_wait_s(nodes, *calm));
-  }
-  return std::nullopt;
-}
-
-std::optional<double> Evaluator::time_of_validators_s(std::uint64_t nodes, const Change& change) {
-  const std::optional<consensus::RatingOptions> ratings = ratings_of(study_.base());
-  // A calm run is always synchronous, so it cannot tell how long the ratings of an asynchronous epoch take.
-  if (ratings && study_.base().protocol.is_asynchronous()) return std::nullopt;
-  const std::uint64_t rounds_of_epoch = ratings ? ratings->rounds_per_epoch : 1;
-  std::vector<config::Override> set = made_calm(change, rounds_of_epoch);
-  if (ratings) set.push_back({{"consensus", "rating_deadline"}, kNoDeadlineS});
-  const std::optional<Probe> calm = calm_run(nodes, set, Fidelity::real);
-  if (!calm || calm->missed_ratings > 0) return std::nullopt;
-  // wait_s() is a mean over the rounds, so multiply it by the rounds of the epoch.
-  const double epoch_s = calm->wait_s("wait_votes_s") * calm->rounds.value_or(1);
-  if (epoch_s <= 0) return std::nullopt;  // No round waits for validators.
-  return std::max(epoch_s, shortest_wait_s(nodes, *calm));
 }
 
 std::shared_ptr<const LongRun> Evaluator::longer_runs(std::uint64_t nodes, const Change& change) {

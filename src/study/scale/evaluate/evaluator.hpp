@@ -90,12 +90,6 @@ class Evaluator {
   [[nodiscard]] std::optional<SpeedFactor> gain_without(Limit limit, std::uint64_t seeds) {
     return probes_.gain_without(limit, seeds);
   }
-  /// Returns the time that a deadline must allow for: a share of a round with TCP, but without faults, stragglers and
-  /// time limits. It is never less than two round trips, or than the coordinator's time for one message of each miner.
-  [[nodiscard]] std::optional<double> time_of_work_s(std::uint64_t nodes, const Change& change, double share_of_round,
-                                                     Fidelity fidelity);
-  /// Does the same for the time in which all validators but the silent ones rate and vote in an epoch.
-  [[nodiscard]] std::optional<double> time_of_validators_s(std::uint64_t nodes, const Change& change);
   /// Returns null if this network has no longer run.
   [[nodiscard]] std::shared_ptr<const LongRun> longer_runs(std::uint64_t nodes, const Change& change);
 
@@ -108,6 +102,14 @@ class Evaluator {
   [[nodiscard]] std::vector<Probe> race_runs(std::uint64_t nodes, const Change& change, std::uint64_t rounds,
                                              std::uint64_t seeds);
 
+  // calm_runs.cpp has these two.
+  /// Returns the time that a deadline must allow for: a share of a round with TCP, but without faults, stragglers and
+  /// time limits. It is never less than two round trips, or than the coordinator's time for one message of each miner.
+  [[nodiscard]] std::optional<double> time_of_work_s(std::uint64_t nodes, const Change& change, double share_of_round,
+                                                     Fidelity fidelity);
+  /// Does the same for the time in which all validators but the silent ones rate and vote in an epoch.
+  [[nodiscard]] std::optional<double> time_of_validators_s(std::uint64_t nodes, const Change& change);
+
   // vetoes.cpp has these three.
   /// Whether a change gives a worse model, or clearly more wrong work, than the same size as written. A training that
   /// diverges is vetoed too, and so is a change that depends_on_order().
@@ -119,11 +121,13 @@ class Evaluator {
   /// False if is_vetoed() can hold only if the runs of this change have wrong work.
   [[nodiscard]] bool may_veto(const Change& change) const;
 
-  // confirmation.cpp has these four.
+  // promise.cpp has these two.
   /// Measures a change under new seeds, and lets the judge rule on it. The result has no runs if that is impossible.
   [[nodiscard]] Promise promise(std::uint64_t nodes, Change change);
   /// Runs another change with the size, the seeds and the rounds of a promise. \param seeds how many of its seeds.
   [[nodiscard]] std::vector<Probe> beside(const Promise& promise, const Change& change, std::uint64_t seeds);
+
+  // confirmation.cpp has these two.
   /// Returns the figures of an advice, or nothing if new seeds reject it. It lengthens the time limits that are too
   /// tight, except those that are given as FieldChange::set.
   [[nodiscard]] std::optional<Remedy> confirm(std::uint64_t nodes, Change& change, Evidence evidence);
@@ -149,7 +153,7 @@ class Evaluator {
   [[nodiscard]] bool has_all_runs() const { return probes_.missing() == 0; }
 
  private:
-  class ChangeTest;
+  class JudgedChange;
 
   void choose_short_runs(const Probe& base);
   [[nodiscard]] SeedRange seeds_of_race(std::uint64_t count) const;
@@ -165,6 +169,7 @@ class Evaluator {
   [[nodiscard]] double messages_of_round(std::uint64_t nodes, const Change& change);
 
   [[nodiscard]] std::vector<config::Override> with_rounds(const Change& change, std::uint64_t rounds) const;
+  [[nodiscard]] static std::vector<config::Override> without_faults(std::vector<config::Override> set);
   /// A *calm* run has no time limits, faults, stragglers or silent validators.
   [[nodiscard]] std::vector<config::Override> made_calm(Change change, std::uint64_t rounds) const;
   [[nodiscard]] std::optional<Probe> calm_run(std::uint64_t nodes, const std::vector<config::Override>& set,

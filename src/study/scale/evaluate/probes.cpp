@@ -310,6 +310,7 @@ std::shared_ptr<const LongRun> Probes::long_run(const ProbeRequest& request, std
   const bool has_short_runs = !run_seeds(request, seeds).empty();
   if (!has_short_runs) return nullptr;
   const std::uint64_t miners = simulated_miners(request);
+  // A run of the search has its size as its cell. The layout says where a record has each figure.
   LongRunSubject subject{.name = std::to_string(request.nodes) + text_of_network(request, miners),
                          .config = [&] { return config_of(request, miners); },
                          .first_trial = {.cell = request.nodes, .repetition = 0, .seed = study_.base().seed},

@@ -34,7 +34,8 @@ struct Differences {
   [[nodiscard]] bool mean_exceeds_tolerance() const {
     return !values.empty() && std::abs(statistics::mean(values)) > tolerance;
   }
-  [[nodiscard]] bool interval_exceeds_tolerance() const {
+  // Whether the whole confidence interval of the mean lies beyond the tolerance.
+  [[nodiscard]] bool clearly_exceeds_tolerance() const {
     const std::optional<statistics::Interval> interval = statistics::student_interval(values);
     return interval && (interval->low > tolerance || interval->high < -tolerance);
   }
@@ -65,6 +66,7 @@ bool Evaluator::differs_when_reversed(std::uint64_t nodes, const Change& change)
     const double effective_time = scorer_.effective_time({&run, 1});
     return std::log(std::min(kTimeOfFailure, effective_time));
   };
+  constexpr double kToleratedFactor = kGainPerChange;  // A smaller difference would not even justify a change.
   // Try a few seeds first, and all of them only if these leave a doubt.
   for (const std::uint64_t seeds : {kSeedsOfFirstTest, kSeedsOfVeto}) {
     const auto runs_in = [&](GroupOrder order) {
@@ -72,7 +74,7 @@ bool Evaluator::differs_when_reversed(std::uint64_t nodes, const Change& change)
     };
     const auto runs = map_together(std::array{GroupOrder::as_written, GroupOrder::reversed}, runs_in);
     // Compare the times by their logarithms, so that the tolerance is a factor.
-    Differences log_times{.tolerance = std::log(kGainPerChange)};
+    Differences log_times{.tolerance = std::log(kToleratedFactor)};
     Differences wrong_shares{.tolerance = kToleratedWrongShare};
     for (std::size_t seed = 0; seed < seeds; ++seed) {
       const std::optional<Probe>& written = runs[0][seed];
@@ -81,7 +83,7 @@ bool Evaluator::differs_when_reversed(std::uint64_t nodes, const Change& change)
       log_times.values.push_back(log_of_time(*reversed) - log_of_time(*written));
       wrong_shares.values.push_back(wrong_share_of(*reversed) - wrong_share_of(*written));
     }
-    if (log_times.interval_exceeds_tolerance() || wrong_shares.interval_exceeds_tolerance()) return true;
+    if (log_times.clearly_exceeds_tolerance() || wrong_shares.clearly_exceeds_tolerance()) return true;
     const bool is_in_doubt = log_times.mean_exceeds_tolerance() || wrong_shares.mean_exceeds_tolerance();
     if (!is_in_doubt) return false;
   }
