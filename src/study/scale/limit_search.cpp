@@ -18,14 +18,9 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
-#include <functional>
-#include <limits>
-#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
-#include <tuple>
 #include <utility>
 
 namespace stakemine::study {
@@ -57,8 +52,8 @@ void add_new_remedies(const std::vector<Remedy>& remedies, SizeLimits& size) {
 // Copies the round time and the speed-up of this size from a line of the answer: from `own`, which keeps the user's
 // machines, or else from the line with more hardware.
 void add_advised_means(const Decision& decision, SizeLimits& size) {
-  const bool has_decided_curve = decision.own && !decision.own->curve.empty();
-  const std::optional<DecisionLine>& line = has_decided_curve ? decision.own : decision.hardware;
+  const bool has_own_curve = decision.own && !decision.own->curve.empty();
+  const std::optional<DecisionLine>& line = has_own_curve ? decision.own : decision.hardware;
   if (!line) return;
   const auto point = std::ranges::find(line->curve, size.nodes, &CurvePoint::nodes);
   if (point == line->curve.end()) return;
@@ -164,7 +159,8 @@ class StudySearch {
     found.decision.runs_without_memory = probes_.runs_without_memory();
     found.decision.failed_runs = probes_.failed_runs();
 
-    // Give each size its remedies. If any size reaches the target, drop the remedies that reach it under no seed.
+    // Give each size its remedies. If any size reaches the target, drop the remedies that reach it under no seed,
+    // because it is no use to miss the target sooner.
     const auto misses_target = [](const Remedy& remedy) { return remedy.check->reached == 0; };
     for (SizeLimits& size : search_.sizes) {
       add_new_remedies(found.remedies[size.nodes], size);
@@ -226,8 +222,8 @@ const LimitGain* bottleneck_of(std::span<const LimitGain> limits) {
   const auto rounding = std::ranges::find(limits, kRoundingLimit, &LimitGain::limit);
   const auto stragglers = std::ranges::find(limits, kStragglerLimit, &LimitGain::limit);
 
-  // Blame the rounding if its removal gains at least as much as that of the mismatch. Equal stakes or speeds then help
-  // only because they need less rounding, so count these two limits as no gain.
+  // Blame the rounding if its removal gains at least as much as that of the mismatch. Stakes and speeds may then cancel
+  // each other. Equal ones help only because they need less rounding, so count these two limits as no gain.
   const bool has_both_parts = mismatch != limits.end() && rounding != limits.end();
   const bool blames_rounding =
       has_both_parts && significant_gain(*rounding) >= std::max(kLeastGain, significant_gain(*mismatch));

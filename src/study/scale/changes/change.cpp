@@ -121,7 +121,7 @@ int step_at_most(double value) {
 
 Change moderated(Change fields, double factor) {
   for (FieldChange& changed : fields) {
-    // Leave alone what is no positive quantity with a unit.
+    // Skip a number that is not positive or has no unit.
     if (changed.current <= 0 || changed.field->dimension == config::Dimension::none) continue;
     // Divide a falling number by the factor, and round down.
     if (changed.target < changed.current) {

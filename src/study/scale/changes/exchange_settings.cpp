@@ -215,7 +215,7 @@ double least_time_in_ring(const experiment::ExperimentConfig& config) {
     const bool is_link_of_miners = path.front() == "miners" || path[1] == "link";
     if (is_link_of_miners) latency_s = std::min(latency_s, peer.change.current);
   }
-  return std::isinf(latency_s) ? 0 : latency_s;  // It is infinite if no such field was found.
+  return std::isinf(latency_s) ? 0 : latency_s;
 }
 
 // Adds the exchanges in which the miners send their results to each other.
@@ -234,7 +234,7 @@ void add_direct_exchanges(const Draft& draft, SettingValues& values) {
   // look faster than they are.
   if (config.protocol.message_time_s > 0 && !is_direct) return;
 
-  // Choose the texts for the advice: the bottleneck that the change relieves, and its drawback.
+  // Choose the texts for the advice.
   const config::FieldOptions& new_ring = trains_model(config) ? kRing : kRingForResults;
   const config::FieldOptions& label = is_direct ? kOtherRing : new_ring;
   const DesignRole role = role_of_other_exchange(config);

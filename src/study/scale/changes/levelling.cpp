@@ -62,7 +62,7 @@ bool is_worse_level(const FieldChange& field, double first, double second) {
 struct FieldLevels {
   double typical = 0;  // the weighted median
   double best = 0;
-  bool are_most_below_best = false;  // over two thirds of the weight
+  bool are_most_worse_than_best = false;  // over two thirds of the weight
 };
 
 // Finds the typical and the best value of one field. \param peers all fields of the config.
@@ -81,7 +81,8 @@ FieldLevels levels_of_field(const SameField& same, std::span<const Peer> peers) 
   }
 
   // Add the elements that leave the field out, with the value that they imply. A switch is then off, which is its
-  // target. Any other field has the value of the network's link; if that has none, these elements do not count.
+  // target. Any other field has the value of the network's link. If that has none, these elements are unlimited and do
+  // not count, because nobody can buy such a value.
   const bool is_switch = field.kind() == Kind::becomes;
   const std::optional<double> implied = is_switch ? field.target : inherited_value(field, peers);
   const bool is_left_out = total_weight < list_weight;
@@ -104,7 +105,7 @@ FieldLevels levels_of_field(const SameField& same, std::span<const Peer> peers) 
     if (passes_half) typical = value;
     worse_weight += weight;
   }
-  return {.typical = typical, .best = best, .are_most_below_best = 3 * worse_weight > 2 * total_weight};
+  return {.typical = typical, .best = best, .are_most_worse_than_best = 3 * worse_weight > 2 * total_weight};
 }
 
 // Adds the changes for the elements whose value of one field is worse than the typical value, or than the best.
@@ -119,7 +120,7 @@ void add_levellings(const SameField& same, std::span<const Peer> peers, double m
     // Add the change to the best value. Speeds and cores (`catches_up`) keep the typical value as their target.
     if (change.kind() != config::Relief::Kind::catches_up) change.target = levels.best;
     if (!is_worse_level(change, change.current, change.target)) continue;
-    if (levels.are_most_below_best) change = within_factor({change}, max_factor).front();
+    if (levels.are_most_worse_than_best) change = within_factor({change}, max_factor).front();
     found.to_best.push_back(std::move(change));
   }
 }

@@ -82,7 +82,7 @@ std::vector<std::string_view> limits_of_overhead() {
 
 // Adds heartbeats, and retries if faults can lose work. Without heartbeats, a long chunk would miss a deadline that is
 // short enough to notice a crash.
-NamedValues with_protection(const Draft& draft, NamedValues values) {
+NamedValues with_recovery(const Draft& draft, NamedValues values) {
   values.push_back({Setting::heartbeats, "on"});
   if (draft.written().faults.can_lose()) values.push_back({Setting::retries, "8"});
   return values;
@@ -127,7 +127,7 @@ NamedValues with_further_value(NamedValues values, NamedValue further) {
 // Returns the guided queue. It is tried with its usual companions, and with each of a few further values.
 SettingValue guided_queue(const Draft& draft) {
   static const config::FieldOptions kQueue{.relief = config::becomes("", kMismatchLimit)};
-  const NamedValues usual = with_protection(draft, {{Setting::backups, "4"}});
+  const NamedValues usual = with_recovery(draft, {{Setting::backups, "4"}});
   SettingValue guided{.name = "guided",
                       .change = other_queue(draft, QueueOrder::guided, kQueue),
                       .role = role_of_chunks(draft),
@@ -147,7 +147,7 @@ SettingValue guided_queue(const Draft& draft) {
 SettingValue queue_of_fixed_chunks(const Draft& draft, const char* name, QueueOrder order) {
   static const config::FieldOptions kQueue{.relief = config::becomes("", "the division of the work")};
   const auto with_chunk = [&](const char* chunk) {
-    return with_protection(draft, {{Setting::chunk, chunk}, {Setting::pieces, "off"}});
+    return with_recovery(draft, {{Setting::chunk, chunk}, {Setting::pieces, "off"}});
   };
   SettingValue queue{.name = name,
                      .change = other_queue(draft, order, kQueue),

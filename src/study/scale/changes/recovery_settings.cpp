@@ -35,7 +35,8 @@ SettingValue many_retries(const Draft& draft) {
   if (retries.is_protection) {
     retries.counted_changes = 0.5;
   } else {
-    // Every fitted deadline brings these retries along, so they must not raise the gain that it needs.
+    // Every fitted deadline brings these retries along, so they must not raise the gain that it needs. The winning
+    // design drops them again if they gain nothing.
     retries.counted_changes = 0;
   }
   return retries;
@@ -48,6 +49,7 @@ SettingValue many_retries(const Draft& draft) {
 SettingValues retry_values(const Draft& draft) {
   const experiment::ExperimentConfig& config = draft.written();
   const bool has_faults = config.faults.can_lose();
+  // By default, the coordinator notices that a miner leaves only if it has a queue.
   const bool notices_leave = config.protocol.notice_leave.value_or(draft.queue().has_value());
   const bool notices_lost_work = draft.has_deadline() || (notices_leave && has_faults);
   if (!draft.has_shards() || !notices_lost_work) return {};

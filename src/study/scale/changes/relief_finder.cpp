@@ -90,10 +90,9 @@ bool is_switched_already(const config::Value& value, const config::Relief& relie
 
 // Returns the largest value that at least half of the miners reach.
 double upper_median(const std::map<double, double>& miners_by_value) {
-  double half = 0;
-  for (const auto& [value, miners] : miners_by_value) half += miners / 2;
   // Pass the miners from the lowest value on, until more than half of them have been passed.
-  double left_to_pass = half;
+  double left_to_pass = 0;
+  for (const auto& [value, miners] : miners_by_value) left_to_pass += miners / 2;
   for (const auto& [value, miners] : miners_by_value) {
     left_to_pass -= miners;
     if (left_to_pass < 0) return value;

@@ -83,8 +83,7 @@ std::vector<AppliedDesign::Entry> SettingMenu::all_values(const ScaleDesign& des
   Draft draft{size_, design};
   for (const SettingRow& row : rows_) {
     for (SettingValue& value : row.values(draft)) {
-      const bool is_chosen = value.name == draft.chosen(row.setting);
-      if (is_chosen) draft.add(value.change);  // The rows below must see it.
+      if (value.name == draft.chosen(row.setting)) draft.add(value.change);  // The rows below must see it.
       entries.push_back({row.setting, std::move(value)});
     }
   }
@@ -107,7 +106,7 @@ std::vector<Neighbour> SettingMenu::neighbours(const ScaleDesign& design) {
       if (!is_new) continue;
       found.push_back({.design = *changed,
                        .step = step,
-                       .group = value.group.value_or(setting),  // Without a group, it has that of its setting.
+                       .group = value.group.value_or(setting),
                        .min_s_per_miner = value.min_s_per_miner});
     }
   }
@@ -118,20 +117,19 @@ std::vector<Neighbour> SettingMenu::neighbours(const ScaleDesign& design) {
 ScaleDesign SettingMenu::with_defaults(const ScaleDesign& design) {
   NamedValues defaults;
   for (const auto& [setting, value] : all_values(design)) {
-    const bool keeps_job = value.role == DesignRole::setting;
+    const bool keeps_job_and_machines = value.role == DesignRole::setting;
     const bool changes_written_value = !design.values.contains(setting) && !value.change.empty();
-    if (value.is_default && keeps_job && changes_written_value) defaults.push_back({setting, value.name});
+    if (value.is_default && keeps_job_and_machines && changes_written_value) defaults.push_back({setting, value.name});
   }
   return with(design, defaults).value_or(design);
 }
 
-// Keep the last such value of each setting, because a row lists its most expensive hardware last.
 NamedValues SettingMenu::most_hardware(const ScaleDesign& design) const {
   NamedValues most;
   for (const auto& [setting, value] : all_values(design)) {
     if (value.role != DesignRole::hardware || value.change.empty()) continue;
-    const bool has_cheaper_value = !most.empty() && most.back().setting == setting;
-    if (has_cheaper_value) most.pop_back();
+    const bool has_earlier_value = !most.empty() && most.back().setting == setting;
+    if (has_earlier_value) most.pop_back();
     most.push_back({setting, value.name});
   }
   return most;

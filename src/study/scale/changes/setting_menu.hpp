@@ -54,7 +54,8 @@ class SettingMenu {
 
   /// Sets all settings to their defaults, as far as that is legal and keeps the job.
   [[nodiscard]] ScaleDesign with_defaults(const ScaleDesign& design);
-  /// Returns the most expensive value of each setting that adds hardware.
+  /// Returns the last value that adds hardware in the list of each setting: the most servers, all shared links, and a
+  /// large tree.
   [[nodiscard]] NamedValues most_hardware(const ScaleDesign& design) const;
 
   /// Returns the gain that a design must bring to be worth its nodes, and the settings in which it differs from the

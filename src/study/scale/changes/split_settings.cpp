@@ -187,8 +187,7 @@ SettingValues shards_of_batch(const ExperimentConfig& config) {
                        .companions = {{{Setting::rounding, "D'Hondt"}}}};
     if (written) value.relieves = {name_of(Limit::hub), name_of(Limit::links)};
     // If the batch has no shards yet, also try the first and largest number with shares that follow the speeds.
-    const bool has_most_shards = values.empty();
-    if (!written && has_most_shards)
+    if (!written && values.empty())
       value.companions.push_back({{Setting::rounding, "D'Hondt"}, {Setting::weighting, "speed"}});
     values.push_back(std::move(value));
   }

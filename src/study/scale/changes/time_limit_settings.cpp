@@ -17,7 +17,7 @@ namespace stakemine::study {
 namespace {
 
 constexpr std::string_view kLongEnough = "long enough";
-// Each further value of a list counts as so many more changes, so that the earlier one wins a tie.
+// Each further fitted value or bound counts as so many more changes, so that the earlier one wins a tie.
 constexpr double kChangesOfNextLimit = 0.25;
 
 struct FittedDeadline {

@@ -121,9 +121,8 @@ ReliefSearch::ReliefSearch(const experiment::ExperimentConfig& config, const Com
                                config.allocation_or_default().speed == stake::SpeedSource::none;
   for (FieldChange& changed : reliefs_of(config)) {
     if (changed.limit() == name_of(Limit::stake) && !has_stake_limit) continue;
-    // Keep a time limit only if a longer value helps.
-    const bool is_limit_of_time = changed.kind() == config::Relief::Kind::shortens;
-    if (is_limit_of_time) {
+    // Keep a time limit (`shortens`) only if no update arrives within it, and a longer value helps.
+    if (changed.kind() == config::Relief::Kind::shortens) {
       std::optional<FieldChange> longer = comparison.lengthened(changed);
       if (!longer) continue;
       changed = std::move(*longer);
@@ -153,11 +152,10 @@ std::vector<NamedLimit> ReliefSearch::further_limits() {
   // more time than the better balance saves.
   if (rounding.size() > 1) {
     const Comparison miniature = comparison_.in_miniature();
-    const bool gains_more_alone = miniature.gain({rounding.front()}) > miniature.gain(rounding);
-    if (gains_more_alone) rounding.resize(1);
+    if (miniature.gain({rounding.front()}) > miniature.gain(rounding)) rounding.resize(1);
   }
 
-  // The relief of the stragglers consists of all fields "slowdown".
+  // To remove the stragglers, relieve all fields "slowdown".
   Change slowdowns = joined_changes(limits_);
   std::erase_if(slowdowns, [](const FieldChange& field) { return field.path.back() != "slowdown"; });
 

@@ -27,8 +27,8 @@ void name_links(const ProposedChange& change, const experiment::ExperimentConfig
   const auto is_idle = [&](const auto& kind_and_fields) {
     return comparison.gain(kind_and_fields.second) < kLeastGain;
   };
-  const bool has_kind_that_gains = fields_by_kind.size() > 1 && !std::ranges::all_of(fields_by_kind, is_idle);
-  if (has_kind_that_gains) std::erase_if(fields_by_kind, is_idle);
+  if (fields_by_kind.size() > 1 && !std::ranges::all_of(fields_by_kind, is_idle))
+    std::erase_if(fields_by_kind, is_idle);
 
   for (const auto& [kind, fields] : fields_by_kind)
     limits.push_back(name_of_links(kind, of_limit(change.moderate, all_links), config));
@@ -116,8 +116,7 @@ std::optional<ProposedChange> proposal_of(Designs& designs, const ScaleDesign& d
   if (pairs.empty()) return std::nullopt;
   if (!is_promised) {
     // The aims are to reach a target, to be faster, and to lose less work.
-    const auto [aim, constraint_of_aim] = best_aim(pairs);
-    const bool achieves_aim = constraint_of_aim.holds;
+    const bool achieves_aim = best_aim(pairs).second.holds;
     if (!achieves_aim || designs.is_vetoed(design)) return std::nullopt;
   }
 

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <limits>
 #include <map>
 #include <set>
@@ -162,8 +163,8 @@ std::vector<LimitGain> gains_of_longer_limits(const std::vector<ProposedChange>&
   std::vector<LimitGain> gains;
   for (const ProposedChange& change : settings) {
     const FieldChange& field = change.moderate.front();
-    const bool is_limit_of_time = field.kind() == config::Relief::Kind::shortens;
-    const bool lengthens_limit = is_limit_of_time && field.target > field.current;
+    // The kind `shortens` only marks a time limit. The change may still make it longer.
+    const bool lengthens_limit = field.kind() == config::Relief::Kind::shortens && field.target > field.current;
     if (!lengthens_limit) continue;
     const std::optional<SpeedFactor> factor = comparison.factor(change.moderate);
     if (factor) gains.push_back({std::string{field.limit()}, *factor, overrides_of(change.moderate)});
