@@ -66,7 +66,7 @@ void AsynchronousStages::advance(bool has_request, ContextAhead& stage_context) 
   while (has_request) {
     const Request& request = round_.request;
     if ((request.tag & kStageTag) == kRatingTag) {
-      // No round waits for ratings, so their responses are known at once.
+      // No round waits for ratings, so the stage gets a prediction of their responses at once.
       const engine::Responses responses = ratings_.ask(*stages_[round_.stage]);
       has_request = continue_stages(stages_, round_, responses, stage_context);
     } else if (request.targets.empty()) {

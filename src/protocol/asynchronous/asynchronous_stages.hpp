@@ -46,8 +46,8 @@ class AsynchronousStages {
   /// A context with a clock of its own. Stages that take time move that clock ahead of the engine's.
   class ContextAhead;
 
-  /// Runs the stages until one needs a vote, or until the round is complete. Sets `is_voting_` to say which. \param
-  /// has_request is whether the current stage has made a request, which is then `round_.request`.
+  /// Runs the stages until one needs a vote, or until the round is complete. Sets `is_voting_` to say which.
+  /// \param has_request is whether the current stage has made a request, which is then `round_.request`.
   void advance(bool has_request, ContextAhead& stage_context);
   /// Sends the round's request to the validators.
   void send_vote();

@@ -25,7 +25,7 @@ struct CheckerPool {
 
 class CheckerQueues {
  public:
-  /// With fewer, equal miners would often be idle.
+  /// With a lower limit, miners of equal speed would often be idle.
   static constexpr std::uint32_t kMaxBacklog = 3;
 
   CheckerQueues(std::uint64_t seed, MinerIndex miners) : seed_(seed), miners_(miners) {}

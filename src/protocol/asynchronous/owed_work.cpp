@@ -88,8 +88,8 @@ bool OwedWork::needs_another(const WorkPiece& piece) const {
   const std::size_t max_retries = parts_.setup.protocol.reassign;
   const std::size_t max_asked = std::min<std::size_t>(most_copies() + max_retries, parts_.population.size());
   if (piece.asked.size() >= max_asked) return false;
-  // If no update has arrived, the piece needs a retry while one is left. The first miner asked was no retry.
-  if (piece.copies.empty()) return piece.asked.size() < 1 + max_retries;
+  // If no update has arrived, the piece needs a retry. Retry n follows after n miners have been asked.
+  if (piece.copies.empty()) return piece.asked.size() <= max_retries;
   if (piece.copies.size() >= most_copies()) return false;
 
   // Describe the copies to the verification, and ask whether it needs more.

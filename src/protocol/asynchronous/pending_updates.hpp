@@ -39,6 +39,7 @@ class PendingUpdates {
 
   /// Computes all that were ordered. The model may change afterwards.
   void compute_all(const BlockRunner& runner);
+  /// Drops all orders without computing them.
   void forget() { orders_.clear(); }
 
  private:

@@ -59,9 +59,9 @@ bool WorkTurns::ask_for_plan() {
   const auto& config = parts_.setup.protocol.asynchronous;
   const double share = config ? config->reallocate_after.value_or(0) : 0;
   const double required_ends = share * static_cast<double>(planned_.size());
-  const bool is_too_early = static_cast<double>(ended_) < required_ends;
-  is_outdated_ = is_too_early;
-  return !is_too_early;
+  // If too few assignments have ended, remember that a new plan is wanted, and refuse it for now.
+  is_outdated_ = static_cast<double>(ended_) < required_ends;
+  return !is_outdated_;
 }
 
 std::vector<MinerIndex> WorkTurns::steady_miners() const {

@@ -25,7 +25,7 @@ class WorkTurns {
   /// Whether the plan has given as many assignments as it has miners, so that another one should be drawn.
   [[nodiscard]] bool is_used_up() const { return are_drawn_ && given_ >= planned_.size() && !planned_.empty(); }
   /// Returns whether the next plan may be made now: the share `reallocate_after` of this plan's assignments must have
-  /// ended. If not, this plan is outdated from here on.
+  /// ended. If not, this plan stays in use, and is marked as outdated.
   [[nodiscard]] bool ask_for_plan();
   [[nodiscard]] bool is_outdated() const { return is_outdated_; }
   [[nodiscard]] bool is_planned(MinerIndex miner) const { return entries_[miner].standing != Standing::unplanned; }
