@@ -36,7 +36,7 @@ inline void settle_control_variates(const RunParts& parts, const RoundState& rou
   for (MinerIndex miner = 0; miner < owned.size(); ++miner)
     if (owned[miner].count > 0) all_weights.push_back(parts.assigner.weight_of(miner, owned[miner]));
   double weight = tree_sum(used_weights);
-  // If a private run draws its miners at random, use their expected weight. The real one would tell who took part.
+  // If a private run draws each miner independently, use the expected weight. The real one would tell who took part.
   if (parts.differential_privacy) weight = parts.differential_privacy->expected_weight(round.number).value_or(weight);
   if (weight > 0) model.set_participation(weight / std::max(weight, tree_sum(all_weights)));  // at most 1
 }

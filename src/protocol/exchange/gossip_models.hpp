@@ -18,12 +18,13 @@ class GossipModels {
 
   /// Tells which miners have completed an exchange with each other in this round.
   virtual void meet_in(network::GossipGroups groups) = 0;
-  /// These groups, until the round's aggregate is applied.
+  /// Returns the groups of meet_in(). They are valid until the round's aggregate is applied.
   [[nodiscard]] virtual const network::GossipGroups& groups() const = 0;
   /// From now on, only planned steps change the models. An update is the change that training would make to one.
   virtual void leave_changes_to_rule() = 0;
   /// These miners add these numbers to their models when the round's aggregate is applied.
   virtual void plan_steps(std::map<MinerIndex, std::vector<double>> steps) = 0;
+  /// Returns the parameters of the miner's own model.
   [[nodiscard]] virtual std::span<double> of(MinerIndex miner) = 0;
 };
 

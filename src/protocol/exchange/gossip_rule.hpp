@@ -11,8 +11,8 @@
 namespace stakemine::protocol {
 
 /// Each member subtracts its model of the round before from the trained models of its group. The rule turns these
-/// differences into its step. If the rule has no result, the member's own update is its step; if it has none for any
-/// member, the round has none. The aggregate is the mean step. Updates must name their senders. The *share* of an
+/// differences into its step. If the rule has no result, the member's own update is its step. If no member gets a
+/// result, the round has none. The aggregate is the mean step. Updates must name their senders. The *share* of an
 /// update is the part of it that the rule has used (Aggregate::used_shares).
 class GossipRule final : public aggregation::Aggregator {
  public:

@@ -47,7 +47,6 @@ aggregation::Aggregate LocalRules::apply(std::uint32_t node, aggregation::Update
   // of the updates. A share must be below 1.
   const double hostile_share = all_.hostile.share + all_.hostile.amount / all_.total_weight;
   part.hostile.share = std::min(hostile_share, std::nextafter(1.0, 0.0));
-  // Copy the other settings of the round.
   part.round = all_.round;
   part.runner = all_.runner;
   part.diagnostics = all_.diagnostics;

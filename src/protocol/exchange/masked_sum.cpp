@@ -51,7 +51,7 @@ class SumIntegers {
     // Round up or down to the grid at random, so that small numbers keep their mean.
     const double level = std::floor(number / grid_step_ + random.uniform());
     const double within_grid = std::isnan(level) ? max_level_ : std::clamp(level, -max_level_, max_level_);
-    return static_cast<std::uint64_t>(std::llround(within_grid));
+    return static_cast<std::uint64_t>(std::llround(within_grid));  // A negative level wraps around, as the sum does.
   }
   /// Returns a dishonest miner's integer for the number. It may lie beyond the grid, because the masks hide that.
   [[nodiscard]] std::uint64_t encode_without_limit(double number) const {

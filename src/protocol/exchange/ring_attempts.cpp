@@ -67,8 +67,7 @@ class RingWalk {
     if (pattern_.rules.all_to_all) return has_faults_ ? follow_streams() : recall_streams();
     if (has_faults_ || pattern_.sends_slices) return follow_pieces();
     // A plain ring has a closed formula.
-    constexpr std::size_t kDistanceToNext = 1;
-    return network::cost_of_ring(exchange_at(kDistanceToNext, start_.other_crossings), pattern_.rules).finish_s;
+    return network::cost_of_ring(exchange_at(/*distance=*/1, start_.other_crossings), pattern_.rules).finish_s;
   }
 
   // Describes, for the network's formulas, a step in which each member sends over this distance. The result refers to

@@ -42,7 +42,7 @@ struct RingAttempt {
     VirtualTime last_try = kNever;  ///< the same for its last attempt
     MinerIndex from = 0;
     MinerIndex to = 0;
-    double share = 1;                    ///< of the steps, up to its own
+    double share = 1;                    ///< the share of all steps that was done before the loss
     std::optional<std::uint32_t> cut{};  ///< that has caused it, as in network::FirstCut
   } loss;
   /// The pieces that were lost, sent again, duplicated or reordered, with their departures.
@@ -54,10 +54,10 @@ struct RingAttempt {
 /// Remembers what the n² hops of an exchange from all to all have given without faults, because they stay the same from
 /// round to round. No checkpoint needs this, because it can be computed again.
 struct KnownStreams {
-  std::vector<MinerIndex> miners{};  ///< of the ring; the other members hold for it and for this size
+  std::vector<MinerIndex> miners{};  ///< of the ring; the times below hold for these miners and `update_bytes`
   double update_bytes = 0;
   std::optional<double> slowest_step_s{};  ///< without TCP, it decides the time
-  /// With TCP, each piece has a slow start of its own, so `finish_s` holds only for these times.
+  /// With TCP, each piece has a slow start of its own, so `finish_s` holds only for this `ready_s`.
   std::vector<double> ready_s{};
   std::vector<double> finish_s{};
 };
