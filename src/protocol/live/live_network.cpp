@@ -20,8 +20,7 @@ void count_wait_for_thread(const LiveErrand& errand, bool has_begun, const RealT
   if (time.waits_for_threads == nullptr || !errand.compute || !was_posted) return;
   const std::int64_t spent_ns = now_ns() - errand.posted_ns;
   const std::int64_t waited_ns = has_begun ? errand.started_ns - errand.posted_ns : spent_ns;
-  const bool has_waited_long = waited_ns >= kMinWait_ns && waited_ns >= spent_ns / kShareDivisor;
-  if (has_waited_long) ++*time.waits_for_threads;
+  if (waited_ns >= kMinWait_ns && waited_ns >= spent_ns / kShareDivisor) ++*time.waits_for_threads;
 }
 
 // Whether the errand's message in this direction uses the network.
@@ -62,8 +61,7 @@ LiveNetwork::Passage LiveNetwork::carry(const LiveErrand& errand, network::Direc
   // If the run does not simulate the times of links, it has no jitter either.
   if (!time.spends_time()) fate.jitter = {};
   const VirtualTime arrival = faults->arrival_on(faults->hop_of(errand.node), fate, departure, takes);
-  const bool has_fault = !fate.plain();
-  if (has_fault) (*time.tallies)[errand.tag].count(fate);  // Faults are counted by request.
+  if (!fate.plain()) (*time.tallies)[errand.tag].count(fate);  // Faults are counted by request.
   return {.arrival = arrival, .copies = static_cast<std::uint8_t>(fate.duplicated ? 2 : 1)};
 }
 
@@ -178,7 +176,7 @@ void LiveNetwork::receive_copy(const Handle& errand, const Passage& passage, Vir
 }
 
 void LiveNetwork::queue_response(const Handle& errand, VirtualTime arrival) {
-  // Only an asynchronous coordinator spends time on the response to a cancelled errand.
+  // As in virtual time, only an asynchronous coordinator spends time on the response to a cancelled errand.
   const bool is_ignored = errand->is_cancelled && !parts_.setup.protocol.is_asynchronous();
   const bool costs_no_time = !has_queue() || is_ignored || !responses_travel(errand->travelling);
   if (costs_no_time) {
@@ -186,7 +184,6 @@ void LiveNetwork::queue_response(const Handle& errand, VirtualTime arrival) {
     return;
   }
 
-  // Put the response into the queue. `times` keeps the statistics of the queue, if the run wants them.
   QueueTimes* const times = parts_.setup.real_time->queue_times;
   if (times != nullptr) times->note_response(errand->node, errand->tag, arrival);
   network::QueueDepth* const depth = times != nullptr ? &times->depth() : nullptr;
@@ -282,7 +279,7 @@ void LiveNetwork::note_wait_for_thread(const LiveErrand& errand) const {
     const std::int64_t waited_until_ns = has_started ? errand.started_ns : now_ns();
     const Duration real_wait{waited_until_ns - errand.posted_ns};
     const Duration wait = duration_from_seconds(seconds(real_wait) / parts_.setup.real_time->factor());
-    // The simulated work goes on during the wait. So the wait has delayed the errand by no more than its overrun.
+    // The simulated work goes on during the wait. So count the wait only as far as the errand has outlasted that work.
     const VirtualTime simulated_end = later(errand.began, errand.busy.value_or(Duration{0}));
     const Duration overrun = std::min(errand.done, timers_.now()) - simulated_end;
     delay = std::clamp(overrun, Duration{0}, wait);

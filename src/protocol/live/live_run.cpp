@@ -9,6 +9,7 @@
 namespace stakemine::protocol {
 namespace {
 
+// Returns the time as the integer that a recording stores.
 std::uint64_t recorded_value(VirtualTime time) {
   return static_cast<std::uint64_t>(time.time_since_epoch().count());
 }
@@ -78,26 +79,26 @@ void LiveRun::receive(const engine::Message& message, engine::Context& context) 
     if (is_current_alarm) alarm_for_ = kNever;
     event = {.kind = Recording::Kind::tick, .value = message.body.as<std::uint64_t>()};  // The value is the due time.
   } else {
-    // Record when the node has finished, as an integer in the config's time.
     const auto reply = message.body.as<LiveNodes::Reply>();
-    event = {
-        .kind = Recording::Kind::reply, .subject = reply.errand, .value = recorded_value(from_real(reply.finished))};
-    // Tell the critical path how many replies have waited in the mailbox at once. Skip that if the config's
-    // `delay_scale` simulates the links, because a reply then comes earlier than the simulated response. The run's
-    // `pace` comes from `delay_scale`, unless a stress test has set it.
-    const bool uses_delay_scale = parts_.setup.real_time->pace != 0 && !is_paced_by_test();
-    if (!uses_delay_scale) {
-      mailbox_.add(reply.finished, context.now());  // The reply has waited between these two times.
-      // Report the most replies that have waited at once, from the previous reply's arrival to this one's.
-      parts_.path.note_depth(mailbox_.take(reply.finished));
-    }
+    const VirtualTime finished = from_real(reply.finished);
+    event = {.kind = Recording::Kind::reply, .subject = reply.errand, .value = recorded_value(finished)};
+    note_mailbox_depth(reply.finished);
   }
   if (recording_ != nullptr) {
     recording_->entries.push_back(event);
-    recording_->is_waiting = false;  // The run no longer waits for a timer. set_alarm() sets this again if it does.
+    recording_->is_waiting = false;  // set_alarm() sets it again if the run still waits for a timer.
   }
   handle(event);
   set_alarm();
+}
+
+void LiveRun::note_mailbox_depth(VirtualTime arrival) {
+  // If the config simulates the links, a reply is not the response yet, which still has to cross its link.
+  const bool config_simulates_links = parts_.setup.real_time->pace != 0 && !is_paced_by_test();
+  if (config_simulates_links) return;
+  mailbox_.add(arrival, /*turn=*/engine_->now());
+  const std::uint64_t max_waiting_replies = mailbox_.take(arrival);
+  parts_.path.note_depth(max_waiting_replies);
 }
 
 void LiveRun::handle(const Recording::Entry& event) {
@@ -172,7 +173,6 @@ void LiveRun::scatter(const engine::ScatterRequest& /*request*/) {
   if (request.timeout && is_in_real_seconds)
     request.timeout = duration_from_seconds(seconds(*request.timeout) / time.factor());
 
-  // This conversation sends a single message to each target of the request, and gathers the responses.
   RequestConversation& conversation = *round_.single_messages;
   const auto on_end = [this, &conversation] {
     conversation.take(post_.take_traffic());

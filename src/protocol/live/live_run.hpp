@@ -42,13 +42,16 @@ class LiveRun final : private engine::ActorGroup, private engine::Context {
   // Towards the engine:
   void start(engine::Context& context) override;
   void receive(const engine::Message& message, engine::Context& context) override;
+  /// Tells the critical path how many replies have waited at once in the coordinator's mailbox.
+  /// \param arrival the real time at which the current reply reached that mailbox.
+  void note_mailbox_depth(VirtualTime arrival);
   /// Takes the event's reply, if it has one, and runs the actions that are due by its time.
   void handle(const Recording::Entry& event);
   /// Makes sure that the engine wakes this actor when the next action is due.
   void set_alarm();
   /// Moves the clock forward to `next` if a stress test would sleep long until then. Returns whether it has done so.
   [[nodiscard]] bool skip_idle_time(VirtualTime next);
-  /// Whether a stress test sets the real seconds for each second of the config.
+  /// Whether RealTime::pace comes from a stress test, and not from the config's `delay_scale`.
   [[nodiscard]] bool is_paced_by_test() const { return recording_ != nullptr && recording_->pace > 0; }
   /// Converts a time of the engine's clock to the seconds of the config.
   [[nodiscard]] VirtualTime from_real(VirtualTime real) const;

@@ -64,7 +64,7 @@ class Recording {
   };
 
   std::vector<Entry> entries;
-  /// Without the timing, it has only results, and a plain network sends its requests in batches.
+  /// If false, the recording has only results, and a plain network sends its requests in batches.
   bool has_timing = true;
   double pace = 0;                   ///< if positive, it replaces delay_scale, and also applies to rating_deadline
   std::function<bool()> has_enough;  ///< ends the recorded run after the current round; may be null
