@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Gives the coordinator a time for each message (/protocol/message_time). It stands between the engine and all other
-/// transports: a message departs when the coordinator has handled it, and so does a response arrive.
+/// transports: a request departs, and a response arrives, only when the coordinator has handled it. A *tag* identifies
+/// a request. A *probe* is a message that only asks whether a miner is there.
 ///
 /// The `deadline` of an assignment begins when the assignment is due to be sent, even if the busy coordinator sends it
 /// later. The history shows the due time as `sent_s`. An update counts as arrived only when the coordinator has handled

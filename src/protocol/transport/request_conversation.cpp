@@ -79,7 +79,7 @@ void RequestConversation::on_response(const Errand& errand, Post& post, VirtualT
   // If the order of simultaneous responses was drawn, this response is the last that counts.
   const bool has_drawn_order = request.tie_seed != 0;
   if (has_drawn_order) is_complete_ = true;
-  if (is_complete_) return;  // close() has completed the request too, if this was its last open errand.
+  if (is_complete_) return;
 
   // Otherwise all responses of this moment count, as in the engine's scatter. Move the deadline to the next nanosecond.
   const VirtualTime next = later(now, Duration{1});

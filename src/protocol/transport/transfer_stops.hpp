@@ -57,9 +57,9 @@ class TransferStops {
   static constexpr std::uint32_t kNone = ~std::uint32_t{0}, kUnlisted = kNone - 1;
 
   struct Slot {
-    std::uint64_t errand = kNoErrand;  // the id of the latest, unless it has been stopped
-    std::uint32_t transfer = kNone;    // the latest, which may have arrived
-    std::uint32_t next = kUnlisted;    // in the list of its node
+    std::uint64_t errand = kNoErrand;  // the id of its latest errand, unless that has been stopped
+    std::uint32_t transfer = kNone;    // its latest transfer, which may have arrived
+    std::uint32_t next = kUnlisted;    // the next slot in the list of its node
   };
   template <class Item>
   using Schedule =
