@@ -58,10 +58,9 @@ void CriticalPath::begin_request(const RoundState& round) {
   enter(round);
   tally_.extend({WaitKind::coordinator, round.request_sent});
   asks_miners_ = !request.targets.empty() && miner_of(request.targets.front()) < parts_.population.size();
-  // Visits are measured under the wall clock, where nothing simulates links or delays. The optional function
-  // `setup.links` then returns null.
+  // A run under the wall clock has no network model, so `setup.links` returns null. Measure its visits, unless it has
+  // `real_time`: then its errands report their own times.
   measures_visits_ = asks_miners_ && setup.real_time == nullptr && setup.links && setup.links() == nullptr;
-  // Prepare one entry of `visits_` for each miner that is asked.
   if (measures_visits_) {
     origin_ns_ = now_ns() - round.request_sent.time_since_epoch().count();
     visits_.assign(request.targets.size(), {round.request_sent, round.request_sent});
@@ -282,7 +281,6 @@ void CriticalPath::follow_trips() {
   // Find the full links that have caused the delays, from the traffic of all trips.
   if (!delays.empty()) {
     const auto trip_at = [this](std::size_t index) { return trips_[index]; };
-    // Say whether a miner may have had several transfers on its link at once.
     const bool share_own_links = has_several_trips_ || !trips_.have_all_arrived();
     name_full_links(delays, {.count = trips_.size(), .at = trip_at, .share_own_links = share_own_links},
                     *parts_.setup.links(), tally_);

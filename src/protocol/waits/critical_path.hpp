@@ -37,11 +37,11 @@ class CriticalPath {
   void note_visit(std::size_t target, VirtualTime now, const std::optional<Duration>& busy) {
     if (asks_miners_) visits_[target] = {now, busy ? later(now, *busy) : kNever};
   }
-  /// Whether nodes need only the time that their threads really take. They then call the next function instead.
+  /// Whether nodes need only the time that their threads really take. If so, call note_measured_visit() instead.
   [[nodiscard]] bool measures_visits() const { return measures_visits_; }
   /// The target is done now. \param began_ns as from now_ns().
   void note_measured_visit(std::size_t target, std::int64_t began_ns);
-  /// As Errand::really_done.
+  /// On real threads, the target's work was really done at this time (Errand::really_done).
   void note_real_end(std::size_t target, VirtualTime done) {
     if (asks_miners_) visits_[target].done = done;
   }
@@ -82,6 +82,7 @@ class CriticalPath {
   void enter(const RoundState& round);
   /// The factor that turns the config's seconds into real ones; 1 in virtual time.
   [[nodiscard]] double time_factor() const;
+  /// Returns the delays in the coordinator's queue; null if none are kept.
   [[nodiscard]] QueueTimes* queue() const;
   /// Adds the trip's waits for a thread and in the coordinator's queue to its times.
   void complete(RoundTrip& trip);
@@ -114,8 +115,9 @@ class CriticalPath {
   // A copy of the nodes' availability, for looking back at a chain of chunks. The original has moved on in time, and
   // would replay all outages to go back.
   std::optional<network::Availability> outages_;
-  WaitTally tally_, of_assignment_;
-  Round round_ = 0;  // of the tally
+  WaitTally tally_;          // of the round
+  WaitTally of_assignment_;  // working memory of add_assignment()
+  Round round_ = 0;          // of the tally
   TripLog trips_;
   std::vector<FailedShards::Failure> failures_;  // among the chunks in `trips_`
   bool has_several_trips_ = false;

@@ -11,7 +11,7 @@ namespace {
 // Whether the cut is the reason why a message is missing.
 bool is_stopped_by(const network::FirstCut& cut, const network::MessageFate& fate, VirtualTime departure,
                    VirtualTime limit) {
-  // If the message is lost from the start, blame only a cut that was there at its departure.
+  // A message that is lost from the start may be lost by chance. So blame only a cut that was there at its departure.
   if (fate.lost) return cut.time == departure;
   return cut.time < limit;
 }
@@ -75,10 +75,9 @@ void RoundTripDivider::add_wait_for_miner() {
   network::FirstCut cut;
   if (faults != nullptr) cut = faults->first_cut(faults->hop_of(trip_.miner), gap.from);
   if (cut.time >= gap.until) {
-    // No cut lies in the gap, so count it as an absence of miners. The exception is a run under the wall clock whose
-    // miners have no outages. There the coordinator itself may have been late.
-    const bool has_wall_clock = parts_.setup.real_time != nullptr;
-    const bool may_be_late_coordinator = has_wall_clock && outages() == nullptr;
+    // No cut lies in the gap, so count it as an absence of miners. But on real threads, if miners have no outages, the
+    // coordinator itself may have been late.
+    const bool may_be_late_coordinator = parts_.setup.real_time != nullptr && outages() == nullptr;
     if (!may_be_late_coordinator) tally_.extend_without_miners(gap.until);
     return;
   }

@@ -20,7 +20,7 @@ struct RunParts;
 /// after `ended`.
 struct RoundTrip {
   MinerIndex miner = 0;
-  bool has_arrived = false;  ///< the response
+  bool has_arrived = false;  ///< whether the response has arrived
   std::uint64_t tag = 0;
   ShardRange shards{};
   std::uint64_t bytes = 0, response_bytes = 0;
@@ -86,7 +86,8 @@ class RoundTripDivider {
   /// Adds the time that a transfer would need alone. Returns the end of the transfer, or `limit_` if that is earlier.
   /// The time that is still uncovered until then is the delay by other transfers.
   [[nodiscard]] VirtualTime add_part_alone(const Crossing& crossing);
-  /// Adds a wait for an update that can no longer come. Unlike extend(), it may go beyond `limit_`.
+  /// Adds a wait of the kind `timeout`, for an update that is missing or held by a cut. Unlike extend(), it may go
+  /// beyond `limit_`.
   void add_timeout(VirtualTime until, std::optional<MinerIndex> miner, WorkOutcome missing,
                    std::optional<std::uint32_t> cut);
   /// Adds the time for which cuts have held a transfer, and moves the start of the crossing behind it.

@@ -29,10 +29,9 @@ void WaitTally::extend(const Stretch& stretch) {
     waits_.missing = stretch.missing;
     waits_.cut = stretch.missing == WorkOutcome::lost ? stretch.cut : std::nullopt;
   }
-  // Keep the list short by merging the share into a recent one with the same cause; fill_parts() merges the rest.
-  // One miner gives about one share of each kind, so look back that far.
-  const std::size_t kind_count = kWaitColumns.size();
-  const std::size_t recent_count = std::min(shares_.size(), kind_count);
+  // A path often stays with one miner for many chunks. So keep the list short by merging the share into a recent one
+  // with the same cause. fill_parts() merges the rest.
+  const std::size_t recent_count = std::min(shares_.size(), kWaitColumns.size());
   const auto recent = std::span{shares_}.last(recent_count);
   const auto same_cause = std::ranges::find(recent, share.cause, &Share::cause);
   if (same_cause != recent.end()) {
