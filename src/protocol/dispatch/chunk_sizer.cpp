@@ -59,8 +59,7 @@ std::uint64_t ChunkSizer::size_for(WorkerIndex index, WorkQueue& queue, std::uin
 // A parked worker joins in when the others have delivered nothing for as long as its own smallest chunk would take.
 VirtualTime ChunkSizer::idles_until(WorkerIndex index) const {
   const Worker& worker = workers_[index];
-  // Only an idle worker joins in, and only once. Without heartbeats it need not, because the deadline stops slow
-  // miners.
+  // Only an idle worker joins in, and only once. Without heartbeats it need not, as the deadline stops slow miners.
   if (!parts_.setup.protocol.has_heartbeats() || worker.open > 0 || has_joined_[index]) return kNever;
   // Estimate the round trip of a chunk with one shard for each core.
   const Population& population = parts_.population;

@@ -118,8 +118,8 @@ VirtualTime Dispatcher::reachable_from(WorkerIndex index, const Absence& absence
   return reachable;
 }
 
-// The failure is spared, and so uses no retry, after a halving or another result. Both can happen only a finite number
-// of times, so the round still ends.
+// The failure uses no retry if it halves the miner's chunks, or if another result has counted since the chunk was sent.
+// Both can happen only a finite number of times, so the round still ends.
 void Dispatcher::lose_to_absence(std::span<const std::uint32_t> slots) {
   const std::uint32_t oldest = slots.front();
   bool is_spared = false;
@@ -211,8 +211,8 @@ VirtualTime Dispatcher::end_of_leave_or_silence(WorkerIndex index) const {
   const bool misses_heartbeats = parts_.silences && (detector_.is_overdue(index) || is_silent(index));
   if (!misses_heartbeats) return now_;
   // The silence ends when the miner has reconnected, or earlier if the notice of its return is already on its way.
-  const std::uint64_t random_key = in_flight_.tag_of_next(workers_[index].place);
-  const VirtualTime reconnects = parts_.silences->reconnects_at(miner, random_key, now_);
+  const std::uint64_t tag = in_flight_.tag_of_next(workers_[index].place);
+  const VirtualTime reconnects = parts_.silences->reconnects_at(miner, tag, now_);
   const VirtualTime heard = later(reconnects, parts_.presence.latency(miner));
   return std::min(heard, detector_.notice_under_way(index, now_));
 }

@@ -208,7 +208,7 @@ void InFlightTable::compute(std::vector<std::size_t> updates, engine::Context& c
     std::ranges::copy(in_vain_, std::back_inserter(updates));
     std::ranges::sort(updates);
   }
-  // A task whose results are merged computes them in advance, spread over all threads and ranks.
+  // In virtual time, a task whose results are merged computes them in advance, spread over all threads and ranks.
   if (auto* merger = parts_.workload.merger()) merger->compute_ahead(round_.plan, updates);
 
   // Put all chunks of a miner into the same block, so that one thread computes them, in their order.

@@ -254,7 +254,8 @@ void MinerSpeeds::measure(const Assignment& assignment) {
   tallies_[miner] = {.earlier_speed = measured_[miner]};
   add(assignment);
   // A new miner whose update is missing needs a cap. The median, which update_speeds() uses, would be too slow to
-  // compute for each assignment. So the cap is the number of shards, without idle cores, per time waited.
+  // compute for each assignment. So the cap is the plain number of shards per time, whatever their lengths and however
+  // many cores were idle.
   const double waited_s = tallies_[miner].missing.time_s;
   const double cap = waited_s > 0 ? static_cast<double>(assignment.work.shards) / waited_s : 0;
   measured_[miner] = speed_of(miner, cap);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Limits the size of a checked chunk, because another miner must be able to repeat it as a whole.
-/// That miner is a *checker*, its repetition is a *copy*, and a *piece* is the largest number of shards in such a
-/// chunk.
+/// That miner is a *checker*, and its repetition is a *copy*. Here, the *piece* is the maximum number of shards in a
+/// checked chunk. It is unrelated to the piece that a backup repeats.
 #pragma once
 
 #include "protocol/dispatch/worker_pool.hpp"
