@@ -43,8 +43,7 @@ double HeldResults::booked_s(MinerIndex miner, ShardRange shards) const {
   }
   const auto found = std::ranges::equal_range(results_, Key{miner, shards.first}, {}, &Result::key);
   STAKEMINE_ASSERT(!found.empty(), "each update of the plan has a receipt");
-  // Two results have the same key if the miner has computed the start of a chunk as a backup, and later the whole
-  // chunk. The later result counts.
+  // A chunk has the same key as a backup of its first piece. The chunk replaces such pieces, so take the later result.
   return found.back().booked_s;
 }
 

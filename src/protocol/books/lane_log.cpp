@@ -62,7 +62,7 @@ void LaneLog::begin_generation() {
   if (!older_.empty()) has_dropped_ = true;
   for (const Entry& entry : older_) {
     const bool is_watched = watch_[entry.record.miner] != Watch::none;
-    if (is_watched && oldest_.size() < kMaxOfWatched) oldest_.push_back(entry);
+    if (is_watched && oldest_.size() < kMaxOldestEntries) oldest_.push_back(entry);
   }
   older_.swap(newer_);
   newer_.clear();

@@ -47,7 +47,7 @@ class LaneLog {
 
   // After a round:
   /// False if no miner had work, or if even the watched miners had too many records.
-  [[nodiscard]] bool is_usable() const { return !newer_.empty() && oldest_.size() < kMaxOfWatched; }
+  [[nodiscard]] bool is_usable() const { return !newer_.empty() && oldest_.size() < kMaxOldestEntries; }
   [[nodiscard]] VirtualTime round_began() const { return round_began_; }
   [[nodiscard]] std::span<const MinerIndex> awaited() const { return awaited_; }
   /// Returns the miners of the most recent records, in ascending order.
@@ -59,8 +59,8 @@ class LaneLog {
   void clear();
 
  private:
-  static constexpr std::size_t kGeneration = 32'768;     // the largest size of `newer_` and of `older_`
-  static constexpr std::size_t kMaxOfWatched = 262'144;  // the largest size of `oldest_`
+  static constexpr std::size_t kGeneration = 32'768;  // the largest size of `newer_` and of `older_`
+  static constexpr std::size_t kMaxOldestEntries = 262'144;
   // The part of the round for which the log has all records of a miner.
   enum class Watch : std::uint8_t { none, rest_of_round, whole_round };
   struct Revised {

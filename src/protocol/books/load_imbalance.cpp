@@ -88,13 +88,13 @@ ExactShares exact_shares(const Population& population, std::span<const std::uint
 ImbalanceTimes imbalance_of(const Population& population, const Workload& workload, const WorkPlan& plan,
                             const ExactShares& shares) {
   if (unequal_work(workload) != nullptr) return imbalance_of_unequal_shards(population, workload, plan, shares);
-  constexpr MinerIndex kAnyMiner = 0;
-  const double work_flop = workload.flops(kAnyMiner, {.first = 0, .count = workload.shards()});
+  constexpr MinerIndex kFirstMiner = 0;
+  const double work_flop = workload.flops(kFirstMiner, {.first = 0, .count = workload.shards()});
   if (work_flop == 0) return {};
   // Report no imbalance if the miners train for a fixed number of steps. Then one shard is as much work as all,
   // whatever the weights.
   const bool has_fixed_steps =
-      workload.shards() > 1 && work_flop <= workload.flops(kAnyMiner, {.first = 0, .count = 1});
+      workload.shards() > 1 && work_flop <= workload.flops(kFirstMiner, {.first = 0, .count = 1});
   if (has_fixed_steps) return {};
   // The times in `shares` are per flop of the round. Compute the same for the plan, which has whole shards: the slowest
   // miner's share of all shards, divided by its speed.

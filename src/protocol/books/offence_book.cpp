@@ -91,8 +91,8 @@ void OffenceBook::count_misses(const RoundState& round) {
 
 void OffenceBook::judge_downtime(Round round, Judged& judged) {
   if (!parts_.downtime) return;
-  // A silent miner has missed its latest assignment in an earlier epoch, so it is not slashed again. But a reward by
-  // weight would still pay it. Listing it as an offender prevents that.
+  // A silent miner has missed its latest assignment in an earlier epoch, and none in this one, so it is not slashed.
+  // List it as an offender, so that it loses the reward for its weight.
   const bool pays_for_weight = parts_.payroll.setup().rule->reads() == incentive::Evidence::weight;
   if (pays_for_weight) {
     for (const MinerIndex miner : parts_.downtime->still_silent()) judged.offenders.push_back(miner);
@@ -116,7 +116,7 @@ void OffenceBook::judge_votes(Judged& judged) {
     votes_[validator] = {};  // The next epoch begins.
     if (votes.missed == 0) continue;
     const double missed_share = static_cast<double>(votes.missed) / static_cast<double>(votes.due);
-    if (missed_share <= penalties_.missed_share) continue;              // It has missed no more than is tolerated.
+    if (missed_share <= penalties_.missed_share) continue;
     const std::uint32_t holder = parts_.population.size() + validator;  // Its account follows those of the miners.
     judged.offenders.push_back(holder);
     judged.slashed.push_back({holder, penalties_.missed_votes, incentive::OffenceKind::missed_votes, votes.first_miss});

@@ -118,7 +118,7 @@ void WorkBook::revise(RoundState& round, std::size_t update, const Revision& rev
 }
 
 AssignmentRecord& WorkBook::counted_record(MinerIndex miner, ShardRange shards) {
-  // Add the records that were entered since the last call to the index.
+  // Index the records that were entered since the last call.
   for (; indexed_ < records_.size(); ++indexed_) {
     const AssignmentRecord& record = records_[indexed_];
     by_range_.emplace(std::pair{record.miner, record.shards.first}, indexed_);
@@ -142,7 +142,7 @@ void WorkBook::Revision::apply_to(AssignmentRecord& record) const {
 
 void WorkBook::screen(const RoundState& round) {
   std::vector<MinerIndex> refused;
-  // Reject all accepted work of each such miner. Its updates have been merged into one.
+  // A refused update stands for all accepted work of its miner, because the miner's updates have been merged into one.
   for (const std::size_t update : round.aggregate.rejected) {
     const MinerIndex miner = round.plan.miner[update];
     refused.push_back(miner);

@@ -35,7 +35,7 @@ void WorkTally::count_late_extra(MinerIndex miner, std::uint64_t shards) {
 void WorkTally::count_accepted(const RoundState& round) {
   if (counted_round_ == round.number) return;
   counted_round_ = round.number;
-  book_.lost_work().count_accepted(round.plan);  // It needs the accepted work to find the share that is lost.
+  book_.lost_work().count_accepted(round.plan);
   const Population& population = miners_.population;
   const Workload& workload = miners_.workload;
   UsefulTally& useful = book_.useful();
@@ -44,7 +44,7 @@ void WorkTally::count_accepted(const RoundState& round) {
   const auto is_invalid = [&](std::size_t update) {
     return round.updates.is_stored() && !std::ranges::all_of(round.updates.row(update), is_finite);
   };
-  // Count the updates one by one. To save time, look up `is_honest` only when the miner's group differs from the last.
+  // `is_honest` is the same for all miners of a group, so look it up only when the group changes.
   std::size_t group = population.groups.size();  // no group yet
   bool is_honest = true;
   for (std::size_t update = 0; update < round.plan.size(); ++update) {
@@ -53,7 +53,6 @@ void WorkTally::count_accepted(const RoundState& round) {
       group = population.group[miner];
       is_honest = population.behavior(miner).is_honest();
     }
-    // Skip an attacker's invalid update. An honest miner has done its work even if its numbers are not finite.
     if (!is_honest && is_invalid(update)) continue;
     const double share = Miner{miners_, miner}.work_share(round);
     const UsefulTally::Work done{.shards = share * static_cast<double>(round.plan.shards[update].count),
