@@ -31,8 +31,8 @@ class VoteTally {
  private:
   struct Votes {
     std::uint64_t shards = 0;      // of the miner's votes that count
-    std::uint64_t outvoted = 0;    // those of the shards on which it has lost
-    bool is_proven_wrong = false;  // by an audit, or by an invalid update
+    std::uint64_t outvoted = 0;    // the part of `shards` on which its votes have lost
+    bool is_proven_wrong = false;  // by an audit, by a check that has accepted nothing, or by an invalid update
 
     [[nodiscard]] bool is_suspect() const { return 2 * outvoted > shards; }
   };
