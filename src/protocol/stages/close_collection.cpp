@@ -28,14 +28,13 @@ std::optional<Request> CloseCollection::begin(RoundState& round, engine::Context
     }
     parts_.aggregator.merge_miners(plan, updates);
   };
-  parts_.aggregator.weigh_by_reports(round);  // Each update gets the weight that its miner has reported.
+  parts_.aggregator.weigh_by_reports(round);
 
   // Let the attackers replace their updates. An attacker may first try the aggregation rule on the round's updates.
   // For that trial, they must be prepared, unless each miner has a single update already.
   RoundAggregator::Select prepare_trial;
   if (!round.one_update_per_miner) prepare_trial = prepare_for_rule;
-  constexpr std::size_t kFromFirstUpdate = 0;
-  parts_.aggregator.apply_attacks(round, kFromFirstUpdate, runner_of(context), prepare_trial);
+  parts_.aggregator.apply_attacks(round, /*first_update=*/0, runner_of(context), prepare_trial);
 
   if (!takes_first) return std::nullopt;  // The stage TakeMajority chooses among the copies.
 

@@ -30,7 +30,8 @@ void CollectSums::list_sums(const WorkPlan& plan, VirtualTime now) {
   // A response has no bytes if the miners exchange their sums directly, in a ring.
   const std::uint64_t bytes = parts_.setup.exchange.is_direct() ? 0 : parts_.workload.update_message_bytes();
 
-  // Add each result to its miner's sum, unless a failure of that miner has destroyed it.
+  // Add each result to its miner's sum, unless a failure of that miner has destroyed it. So a miner that has restarted
+  // may have nothing to send.
   sum_of_update_.assign(plan.size(), nullptr);
   for (std::size_t update = 0; update < plan.size(); ++update) {
     const MinerIndex miner = plan.miner[update];
@@ -104,7 +105,7 @@ void CollectSums::record_lost_result(RoundState& round, std::size_t update, cons
   const MinerIndex miner = round.plan.miner[update];
   const std::uint64_t shards = round.plan.shards[update].count;
 
-  // If the miner had lost the result before the request, record that its crashes in this round have struck the run.
+  // If the miner had lost the result before the request, note which churn entries have caused that.
   const bool was_lost_before_request = sum_of_update_[update] == nullptr;
   if (was_lost_before_request)
     parts_.setup.availability->note_strikes(miner, network::WhenDown::crash, {round.began, now});

@@ -56,14 +56,13 @@ std::optional<Request> DispatchChunks::begin(RoundState& round, engine::Context&
   const std::uint64_t max_chunks = most_chunks(protocol, shards, miners);
   const Request request = dispatcher_->hand_out(*queues_, max_chunks, context.now(), chunk_sizer);
 
-  // A round without shards drops that request. It waits for the deadline if no miner can work, and else not at all.
+  // A round without shards does not send that request. It waits for the deadline only if no miner can work.
   if (shards == 0) {
     Request wait{.waits_for = WaitKind::queue};
     if (parts_.presence.nobody_can_work()) wait.timeout = protocol.deadline();
     return wait;
   }
-  const bool lacks_miners_for_copies = miners < protocol.replication.copies;
-  if (lacks_miners_for_copies) ++parts_.tally.shortfalls().missing_copies;
+  if (miners < protocol.replication.copies) ++parts_.tally.shortfalls().missing_copies;
   return request;
 }
 

@@ -18,8 +18,8 @@ struct EpochUpdate {
   double correct_samples = 0;         ///< the number of its samples if it was computed correctly, else 0
   double similarity = 0;              ///< its cosine with the aggregate of its own round
   std::vector<double> values;         ///< empty unless a validator tries it on the model
-  double samples = 0;                 ///< of this update; 0 unless a validator recomputes updates
-  double earlier_samples = 0;         ///< of the miner's earlier updates in the epoch; 0 in the same case
+  double samples = 0;                 ///< the number of its samples; 0 unless a validator recomputes updates
+  double earlier_samples = 0;         ///< the sum of `samples` over the miner's earlier updates in the epoch
   std::uint64_t earlier_updates = 0;  ///< the number of those updates
 
   /// How many updates like this one the miner's work in the epoch is worth. Only recomputation measures their sizes.

@@ -51,7 +51,7 @@ std::optional<Request> JudgeLeader::on_responses(RoundState& round, const engine
 
 void JudgeLeader::count_commit() {
   const LedRound& led = leadership_.round;
-  leadership_.totals.extra_s += seconds(led.extra);  // the time that a trusted coordinator would not have needed
+  leadership_.totals.extra_s += seconds(led.extra);
   if (led.is_forged) ++leadership_.totals.forgeries_committed;
   for (std::size_t validator = 0; validator < led.opinions.size(); ++validator)
     if (led.opinions[validator] == Opinion::none) leadership_.is_behind[validator] = 1;

@@ -40,7 +40,7 @@ Matches::Matches(const RunParts& parts) : parts_(parts) {
   for (std::uint32_t validator = 0; validator < validators.size(); ++validator) {
     const consensus::Rater& rater = *validators.group_of(validator).rater;
     if (!rater.keeps_skills()) continue;
-    // The shared arrays get their sizes here, so that they stay empty if no validator needs them.
+    // Size the shared arrays inside the loop, so that they stay empty if no validator needs them.
     skills_.resize(validators.size());
     skills_[validator].resize(miners);
     failures_.resize(miners);

@@ -75,13 +75,12 @@ bool ProposeAggregate::forge(RoundState& round) const {
   // An intermittent attacker is honest in the first rounds, and then forges in a random share of the rounds.
   if (const adversary::Intermittence* const intermittence = misconduct->forges->intermittence()) {
     if (round.number <= intermittence->after_rounds) return false;
-    const double draw = sender.random.uniform();
-    if (draw >= intermittence->share) return false;
+    if (sender.random.uniform() >= intermittence->share) return false;
   }
 
   // A task without a model has no numbers to change. Its aggregate counts as forged if the round has any work.
   if (parts_.workload.update_size() == 0) return round.plan.size() > 0;
-  if (round.aggregate.result.empty()) return false;  // The round has no aggregate.
+  if (round.aggregate.result.empty()) return false;
   return forge_aggregate(*misconduct->forges, sender, led_.last_aggregate, round.aggregate.result);
 }
 
@@ -138,7 +137,7 @@ std::optional<Request> ProposeAggregate::on_responses(RoundState& round, const e
       receive(round, delivery);
       continue;
     }
-    // An early quorum may interrupt a check. If the validator has the aggregate by then, it is current, but undecided.
+    // An early quorum may interrupt a check. A validator that has the aggregate by then is not behind, but undecided.
     const bool is_interrupted_check = has_ended_early && delivery.is_check;
     if (is_interrupted_check && has_carried_aggregate(delivery)) {
       leadership_.is_behind[delivery.validator] = 0;
@@ -196,9 +195,8 @@ void ProposeAggregate::draw_check(const RoundState& round, Delivery& delivery) c
   // Draw whether the validator checks. The offset keeps its random key apart from those that sample miners for ratings.
   constexpr std::uint64_t kKeyOffset = std::uint64_t{1} << 40;
   KeyedRandom random{parts_.setup.seed, Purpose::rating_sample, kKeyOffset + validator, round.number};
-  const double draw = random.uniform();
   const double check_probability = leadership_.options.check;
-  if (draw >= check_probability) return;
+  if (random.uniform() >= check_probability) return;
 
   delivery.is_check = true;
   delivery.check_bytes = byte_count(updates * static_cast<double>(parts_.workload.update_message_bytes()));

@@ -84,8 +84,7 @@ void TakeMajority::count_wrong_copies(RoundState& round, std::span<const std::si
 
     for (const std::size_t update : arrived) {
       const bool agrees = winner && comparison.agree(update, *winner);
-      const bool is_right = !recomputation.is_wrong(update);
-      if (is_right) {
+      if (!recomputation.is_wrong(update)) {
         // Count a right copy as rejected only if a majority has outvoted it.
         if (winner && !agrees) ++right_rejected;
         continue;

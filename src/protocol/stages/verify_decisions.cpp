@@ -65,10 +65,8 @@ void VerifyUpdates::recompute(RoundState& round, RangeToVerify& range) {
   Recomputation recomputation{round, parts_.population, parts_.workload};
   range.is_audited = true;
 
-  // Charge the coordinator's work only if the range has not been checked before. A second audit follows if another
-  // miner computes a rejected range anew. It costs nothing, because the coordinator still has its result.
-  const bool is_first_check = !range.is_checked;
-  if (is_first_check) {
+  // Charge the coordinator's work only once. A retry of a rejected range is compared with the first audit's result.
+  if (!range.is_checked) {
     range.is_checked = true;
     const std::size_t original = range.updates.front();
     const ShardRange shards = round.plan.shards[original];

@@ -19,8 +19,7 @@ class WitnessUpdates final : public RoundStage {
   std::optional<Request> begin(RoundState& round, engine::Context& /*context*/) override {
     using Kind = Recording::Kind;
     for (std::size_t update = 0; update < round.plan.size(); ++update) {
-      const bool has_numbers = round.updates.rows().columns > 0;
-      if (!has_numbers) break;
+      if (round.updates.rows().columns == 0) break;  // The updates have no numbers.
       recording_.witness({Kind::update, round.plan.miner[update], hash_numbers(round.updates.row(update))});
     }
 
