@@ -31,7 +31,7 @@ Request ValidatorTransfer::begin(std::vector<Delivery> deliveries, VirtualTime n
   network::MessageFaults* const messages = parts_.setup.messages;
   if (messages != nullptr && leadership_.round.leader) {
     const network::MessageEnd leader = messages->end_of(parts_.population.size() + *leadership_.round.leader);
-    const network::MessageEnd hubs_side{};  // An end in no group is on the hub's side of every partition.
+    const network::MessageEnd hubs_side{};  // An empty end is on the hub's side of every partition.
     const VirtualTime cut = messages->first_cut({.one = leader, .other = hubs_side}, now).time;
     if (cut > now) leader_is_cut_ = cut;
   }
@@ -83,10 +83,7 @@ bool ValidatorTransfer::is_met_by(std::uint64_t index) {
     --awaited_;
     if (awaited_ == 0) return true;
   }
-  if (delivery.is_done && is_enough_) {
-    const bool ends_early = is_enough_(delivery);
-    if (ends_early) return true;
-  }
+  if (delivery.is_done && is_enough_ && is_enough_(delivery)) return true;
 
   // The request is also complete if all transfers that it still waits for were cut at least a timeout ago.
   const VirtualTime now = delivery.responds;
@@ -198,8 +195,8 @@ bool ValidatorTransfer::is_up(std::uint32_t validator, VirtualTime now) const {
 
 std::uint64_t ValidatorTransfer::state_bytes() const {
   const Workload& workload = parts_.workload;
-  // The state is the whole model, which has one or more fragments. An assignment without shards and an uncompressed
-  // update each hold one fragment, so take the larger of their sizes.
+  // The state is the whole model, which has one or more fragments. Estimate the size of a fragment by an assignment
+  // without shards or by an uncompressed update, whichever is larger.
   const std::uint64_t fragment_bytes = std::max(workload.assignment_bytes({}), workload.uncompressed_update_bytes());
   return fragment_bytes * parts_.setup.exchange.fragments;
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Sends large messages to validators, and waits until they have worked on them. No timeout limits such a transfer,
 /// because its receiver sees it progress. Nobody waits for a validator that is down, or whose message is lost. A
-/// transfer *breaks* at a *cut*, a period in which no message passes. It is given up one leader's timeout later.
+/// transfer *breaks* at a *cut*, a period in which no message passes. It is given up after the leader's timeout.
 #pragma once
 
 #include "protocol/run_parts.hpp"
@@ -27,7 +27,7 @@ class ValidatorTransfer final : private engine::WaitCondition {
     bool is_lost = false;           ///< the message does not reach the validator in time
     bool is_done = false;           ///< the validator has got the message and done the work; final after end()
     double carried_bytes = 0;       ///< the part that has arrived, if the wait has ended first; set by end()
-    VirtualTime breaks = kNever;    ///< when the validator is first cut off
+    VirtualTime breaks = kNever;    ///< when the validator is first cut off; updated only if is_awaited()
     VirtualTime responds = kNever;  ///< when the delivery ends, if its message has arrived
     bool has_responded = false;
 
