@@ -296,7 +296,8 @@ bool lasts_in_longer_runs(const LongRun& before, const LongRun& after, Remedy& r
   if (!remedy.factor || before.throughput_factor() <= 0) return true;
 
   // A throughput factor is the throughput of the longer runs over that of the short ones, or 1 if chance explains the
-  // difference. So `drift` is the factor by which longer runs change the gain.
+  // difference. So `drift` is the factor by which longer runs change the gain. It has passed its own test against
+  // chance, so it counts even if it lies within the gain's interval.
   const double drift = after.throughput_factor() / before.throughput_factor();
   if (std::abs(drift - 1) <= kNotableDrift) return true;
   // Use only the direction of a drift that was measured in a miniature, a small stand-in for the real network.

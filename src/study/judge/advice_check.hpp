@@ -24,7 +24,7 @@ struct ComparedFigure {
   double after = 0;
   double gain = 0;  ///< 0 if the change misses a target that was reached
 };
-/// Measures the factor by which a change speeds up a run.
+/// Measures the factor by which a change speeds up a run. It compares the two times, or rates if the work differs.
 [[nodiscard]] ComparedFigure compare(const Probe& before, const Probe& after);
 /// Returns the geometric mean with its interval, so that twice as fast and half as fast cancel out.
 [[nodiscard]] SpeedFactor mean_of_factors(std::vector<double> factors);

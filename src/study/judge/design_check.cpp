@@ -16,7 +16,6 @@ class DesignSource final : public CandidateSource {
   DesignSource(const Goal& goal, SeedRange seeds, const DesignTools& tools, SearchResult& result)
       : goal_(goal), seeds_(seeds), tools_(tools), result_(result) {}
 
-  // Does the work of check_designs().
   bool run() && {
     try_as_candidate(*result_.chosen);
     const bool is_complete = ask_judge();
@@ -72,7 +71,7 @@ class DesignSource final : public CandidateSource {
     return sample_of(goal_, fresh);
   }
 
-  // Repeats a design for longer, and lowers its ruling if it fails there. The design stays the answer even then,
+  // Repeats a design for longer, and revises its ruling if it fails there. The design stays the answer even then,
   // because the user may mean a short job.
   void check_in_longer_runs(DesignCheck& check) {
     if (tools_.long_runs == nullptr) return;

@@ -133,18 +133,17 @@ void Judge::learn_misses(const Sample& sample) {
     if (do_all_runs_hold || do_all_runs_fail) continue;
     spreads_[i].worst_miss = std::min(*worst, spreads_[i].worst_miss.value_or(0));
 
-    // A miss can stand in for faults that the new seeds have not shown. That works only for a candidate at a boundary,
-    // because only its test adds the worst miss as a further run.
+    // Note whether this miss shows the cost of a fault that strikes none of the new seeds. Only the test of a candidate
+    // at a boundary uses that cost.
     if (!rules_.is_at_boundary) continue;
-    // Any of the random faults may be the unseen one, so all of them must have struck the miss.
+    // That may be any of the random faults, so all of them must have struck the worst run.
     const RunFacts& worst_run = sample.runs[static_cast<std::size_t>(worst - margins.begin())];
     const bool has_random_faults = worst_run.unobserved_faults.has_value();
     const bool is_struck_by_all_faults = has_random_faults && *worst_run.unobserved_faults == 0;
     if (!is_struck_by_all_faults) continue;
     has_miss_by_fault_ = true;
     // The cost of a fault depends on the time limit, so this miss replaces even a worse one of an earlier candidate.
-    const bool tests_time_limit = rules_.tests_margin;
-    if (tests_time_limit) spreads_[i].worst_miss = *worst;
+    if (rules_.tests_margin) spreads_[i].worst_miss = *worst;
   }
 }
 
@@ -279,7 +278,7 @@ bool Judge::is_hopeless(const Constraint& constraint) const {
   const std::vector<double>& margins = constraint.margins;
   if (margins.size() < kMaxNewSeeds || constraint.ruling() != Ruling::by_chance) return false;
 
-  // A run counts as good if it ties for the best margin, or if a fault has spared it. Use the larger of the two counts.
+  // Count the good runs: those that tie for the best margin, or those that a fault has spared, whichever are more.
   const auto is_spared_by_fault = [](const RunFacts& run) { return run.unobserved_faults.value_or(0) != 0; };
   const auto runs_with_best_margin = std::ranges::count(margins, std::ranges::max(margins));
   const auto spared_runs = std::ranges::count_if(sample_.runs, is_spared_by_fault);

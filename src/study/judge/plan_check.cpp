@@ -76,7 +76,7 @@ class ValueSource final : public CandidateSource {
     const Test& test = tests_.front();  // `tests_` is in the order of testing, and the answer is tested first.
     result_->ruling = test.ruling;
     result_->is_confirmed = test.ruling == Ruling::confirmed;
-    result_->slower = test.slower;  // the runs on slower hardware, if there were any
+    result_->slower = test.slower;
     // Store the runs on the config's own hardware as the check under new seeds. If the seed does not matter, the test
     // has reused the search's first seed, so there is no such check.
     if (rules_.is_stochastic) result_->check = test.described;
@@ -112,8 +112,8 @@ class ValueSource final : public CandidateSource {
     return sample(*attempt);
   }
 
-  // Repeats the best value for longer, and lowers its ruling if it fails there. The value is not replaced, because the
-  // user may mean a short job. Returns false if a run is missing.
+  // Repeats the best value for longer, and revises its ruling if it fails there. The value is not replaced, because
+  // the user may mean a short job. Returns false if a run is missing.
   bool check_best_in_longer_runs() {
     const Test* const best = best_tested(tests_);
     if (best == nullptr) return true;

@@ -43,9 +43,8 @@ std::vector<double> gaps_between(const Racer& rival, const Racer& leader, const 
 bool may_overtake(const Racer& rival, const Racer& leader, const Scorer& scorer) {
   const std::vector<double> gaps = gaps_between(rival, leader, scorer);
   const std::optional<statistics::Interval> gap = statistics::student_interval(gaps);
-  // One seed gives no interval. The rival then stays unless it is much slower.
-  constexpr double kFactorOfMuchSlower = kGainOfFurtherLine;
-  if (!gap) return gaps.front() < std::log(kFactorOfMuchSlower);
+  // One seed gives no interval. The rival then stays unless it is slower by the factor kGainOfFurtherLine.
+  if (!gap) return gaps.front() < std::log(kGainOfFurtherLine);
   // The rival stays if its interval allows a lead that is as large as the penalty for two changed settings.
   const double required_lead = 2 * std::log(kGainPerChange);
   return gap->low < -required_lead;

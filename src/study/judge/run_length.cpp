@@ -78,7 +78,7 @@ double assignments_made(const experiment::ExperimentConfig& config, const experi
 }
 
 // Returns the rounds that an asynchronous run needs to outlast its warm-up; 0 for a run that is synchronous or has no
-// notable warm-up. All miners begin together, and need kTurnsOnSharedLink updates each to drift apart.
+// notable warm-up. The miners begin together and drift apart slowly, so each must send kTurnsOnSharedLink updates.
 double rounds_for_asynchronous_warm_up(const experiment::ExperimentConfig& config, const experiment::RunResult& result,
                                        const RunLength& run) {
   const bool has_warm_up = config.protocol.is_asynchronous() && is_decided_by_start(result);
@@ -137,8 +137,8 @@ LongerLength within_budget(LongerLength length, const RunLength& run, double max
   length.rounds = is_too_short ? 0 : allowed_rounds;
   // The rounds of a run that stops at its horizon are only an upper limit. Lowering that limit does not count as a cap
   // while it leaves kTimesAsLong times the short run's rounds.
-  const bool is_below_min_limit = allowed_rounds < kTimesAsLong * run.rounds;
-  if (!length.stops_at_horizon || is_below_min_limit) length.is_capped = true;
+  const bool has_enough_rounds = length.stops_at_horizon && allowed_rounds >= kTimesAsLong * run.rounds;
+  if (!has_enough_rounds) length.is_capped = true;
   return length;
 }
 

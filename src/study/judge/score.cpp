@@ -22,7 +22,8 @@ Scorer::Scorer(const ScaleStudy& study)
 double Scorer::wanted_share(const Probe& run) const {
   if (!has_quorum()) return 1;
   const double arrived_share = 1 - run.missing_share();
-  // If only the quorum drops work, the user wants just the share that has arrived.
+  // A quorum counts miners or stake, so it may drop any share of the shards. If nothing else drops work, the user wants
+  // just the share that has arrived.
   if (!loses_otherwise_) return std::max(arrived_share, 0.0);
   // A deadline or a fault may drop more. The user then wants at least the quorum; a count is converted to a share.
   const bool is_count = quorum_ > 1;

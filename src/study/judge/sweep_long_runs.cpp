@@ -60,7 +60,7 @@ class CellRepeater {
     }
     // The option's estimate covers all its settings. Scale it by the drift of the repeated ones.
     if (short_sum > 0) return option.estimate.value * long_sum / short_sum;
-    // A figure of 0, such as no loss, cannot be scaled. Its drift is the mean of the longer runs, so add that.
+    // A figure of 0, such as no loss, cannot be scaled. Add the mean of the longer runs instead.
     return option.estimate.value + long_sum / static_cast<double>(repeated.size());
   }
 

@@ -16,7 +16,7 @@ bool is_circumstance(const std::vector<std::string>& path) {
   constexpr std::array<std::string_view, 5> kFields{"task/data", "task/placement", "privacy/budget",
                                                     "privacy/noise_multiplier", "privacy/delta"};
   if (std::ranges::count(kSections, path.front()) > 0) return true;
-  // A number of shards is a choice, even within one of kFields.
+  // A number of shards is no circumstance, even within one of kFields.
   if (path.size() < 2 || path.back() == "shards") return false;
   const std::string field = path[0] + "/" + path[1];
   return std::ranges::count(kFields, field) > 0;
@@ -124,8 +124,7 @@ bool SweepTrials::read_records() {
     trial.first_metric = view.figure(path_);
     trial.work = view.work;
     trial.facts = view.facts;
-    const bool misses_stop = view.figure(kStopFigure) == 0.0;  // The run has not reached its "stop_when".
-    trial.is_failed = misses_stop;
+    trial.is_failed = view.figure(kStopFigure) == 0.0;  // The run has not reached its "stop_when".
     has_judgement = true;
 
     // Test whether a constant answer (a guess) does well in this run. The run itself must be judged by its AUC. The
@@ -170,8 +169,7 @@ void SweepTrials::fail_cells_that_skip_work() {
   if (compares_ratings) fail_cells_with_little_work(kMeasureOfRatings);
 
   // Compare the useful work too, if losing work can improve the figure.
-  const bool improves_with_lost_work = traits_.is_flattered();
-  if (!improves_with_lost_work) return;
+  if (!traits_.is_flattered()) return;
   // Tell implied_measures() if the runs must reach a "stop_when". A total then shows the lost work by itself.
   const bool has_stop_metric = layout_.index_of(kStopFigure) < layout_.metrics().size();
   if (has_stop_metric) figures.push_back({kStopFigure});

@@ -21,7 +21,7 @@ class SweepTrials {
     double shortfall = 0;         ///< of that work
     std::uint64_t row = 0;        ///< among the records
     StoredJudgement judgement;
-    std::optional<double> value;  ///< of the figure; absent if it is not finite or the run diverged
+    std::optional<double> value;  ///< of the figure; absent if it is not finite, or unbounded in a diverged run
     std::optional<double> first_metric;
     std::optional<RunWork> work;
     RunFacts facts;
