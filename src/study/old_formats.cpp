@@ -102,9 +102,8 @@ StoredRules stored_rules(const PlanConfig& plan, const TrialRecord* stored) {
   using Index = StoredRuleIndex;
   StoredRules rules;
   if (stored == nullptr) {
-    // The rules for a candidate at a boundary exist since 0.9.0. Without a record, only `digits` reveals such a plan.
-    const bool is_since_0_9_0 = plan.digits.has_value();
-    rules.is_at_boundary = is_since_0_9_0;
+    // Version 0.9.0 added both `digits` and the rules for a candidate at a boundary.
+    rules.is_at_boundary = plan.digits.has_value();
     rules.has_old_judge = true;
     return rules;
   }
@@ -119,8 +118,7 @@ StoredRules stored_rules(const PlanConfig& plan, const TrialRecord* stored) {
   rules.has_own_rule = values[Index::kHasOwnRule] == 1.0;
   rules.tests_margin = values[Index::kTestsMargin] != 0.0 && is_time_limit_field(plan.pointer);
   const double seeds = values[Index::kMaxSeeds].value_or(0);
-  const bool has_stored_seeds = seeds > 0;
-  if (has_stored_seeds) rules.max_seeds = static_cast<std::uint64_t>(std::min(seeds, double{kMostPlanSeeds}));
+  if (seeds > 0) rules.max_seeds = static_cast<std::uint64_t>(std::min(seeds, double{kMostPlanSeeds}));
   return rules;
 }
 
@@ -162,13 +160,13 @@ experiment::FigureTraits traits_by_name(std::string_view path) {
     const bool is_time_or_bytes = name.ends_with("_s") || name.find("bytes") != std::string_view::npos;
     traits.lost_work = is_time_or_bytes ? flatters_run : no_gain;
   }
-  // In old releases, a condition on a quality or on a total until a target switched off the implied condition on the
-  // useful work. Today the trait `counted` has that effect.
+  // In old releases, a quality or a total until a target switched off the implied condition on the useful work, whether
+  // the goal wanted it high or low. Today only the trait `counted` has that effect.
   const bool is_quality =
       name.starts_with("test_") || name == "train_loss" || name == "error_rate" || path.starts_with("scores/");
   if (is_quality || traits.lost_work == until_target) traits.lost_work = counted;
 
-  // A condition on one of these figures let the size of the job vary.
+  // A demand for a high value of one of these figures let the size of the job vary.
   traits.sizes_job = path == "speed_up" || path == "efficiency" || path == "parallel_efficiency";
   return traits;
 }

@@ -71,7 +71,7 @@ class SharedQueue {
   bool join(const RunBatch& batch) {
     if (is_stopped_) return false;
     std::size_t open_runs = batch.count;
-    const std::size_t priority = awake_->priority.value_or(0);  // The search itself has none, and comes first.
+    const std::size_t priority = awake_->priority.value_or(0);  // The search itself has none.
     for (std::size_t index = 0; index < batch.count; ++index) {
       const std::scoped_lock lock{mutex_};
       runs_.push_back({.batch = &batch, .index = index, .priority = priority, .open_runs = &open_runs});

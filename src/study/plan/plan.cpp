@@ -86,8 +86,8 @@ class PlanSearch {
     return plan_.goal == PlanGoal::least ? number > other : number < other;
   }
 
-  // Returns the safest value that the judge may test: the first of the initial values beyond the answer that fails, or
-  // else the end of the range. Null if none lies beyond the answer.
+  // Returns the safest value that the judge may test: the nearest of first_values() that lies beyond the answer and
+  // fails, or else the end of the range. Null if none lies beyond the answer.
   [[nodiscard]] const PlanAttempt* safest_attempt(const PlanAttempt& answer, const StoredRules& rules) const {
     // Go on past failing values if faults are rare, because a single fault may have caused the failure. The judge from
     // before 0.10.0 never did.
@@ -159,7 +159,7 @@ class PlanSearch {
       if (missed_only_by_further == 0) return {};
       return next_middles(plan_, nearer.value, further.value, /*max_count=*/1);
     };
-    // Make no longer runs if the plan itself varies the rounds, or if the answer's run has stored no length for them.
+    // Skip the longer runs if the plan itself varies the rounds, or if the answer's run has stored no length for them.
     const bool may_repeat = plan_.pointer != "/rounds" && stored_longer_length(answer.runs.front().facts).has_value();
     const auto repeat = [&](const config::Value& value, SeedRange seeds) {
       return may_repeat ? long_run_of(value, seeds) : nullptr;
@@ -262,8 +262,7 @@ class PlanSearch {
     search_between_different_misses();
     if (has_ended()) return;
     // Only plans since 0.9.0 have `digits`. The journal of an older one has no runs for search_dip().
-    const bool may_search_dip = plan_.digits.has_value();
-    if (may_search_dip) search_dip();
+    if (plan_.digits) search_dip();
     if (has_ended()) return;
     result_.outcome = PlanOutcome::out_of_reach;
     const auto remoteness = [this](const PlanAttempt& tried) { return remoteness_of(tried); };
@@ -304,7 +303,7 @@ class PlanSearch {
   }
 
   // Returns how far the attempt is from success, as a key for sorting. The first number is its distance from the
-  // implied conditions (no failure, enough useful work), and the second that from the conditions of the user.
+  // implied conditions (no failure, enough useful work), and the second that from those that the user has written.
   [[nodiscard]] std::pair<double, double> remoteness_of(const PlanAttempt& tried) const {
     constexpr double kDistanceWithoutMean = 2;  // Any attempt with a mean has at most 1.
     if (!tried.mean) return {kDistanceWithoutMean, 0};
@@ -342,11 +341,11 @@ class PlanSearch {
   }
 
   // Whether the figure may reach its limit next to the closest attempt. That attempt must meet the implied conditions.
-  // The curve must also be steep: some attempt nearby is over twice as far from the user's conditions.
+  // The curve must also be steep: some attempt nearby is over twice as far from the written conditions.
   [[nodiscard]] bool may_dip_to_limit(std::span<const PlanAttempt> ordered, std::size_t closest) const {
-    const auto [from_implied, from_stated] = remoteness_of(ordered[closest]);
-    if (from_implied > 0) return false;
-    const double steep_distance = 2 * from_stated;
+    const auto [distance_from_implied, distance_from_written] = remoteness_of(ordered[closest]);
+    if (distance_from_implied > 0) return false;
+    const double steep_distance = 2 * distance_from_written;
     const auto is_far = [&](const PlanAttempt& tried) { return remoteness_of(tried).second > steep_distance; };
     return std::ranges::any_of(attempts_around(ordered, closest, /*radius=*/2), is_far);
   }

@@ -24,14 +24,15 @@ inline constexpr double kPlanTolerance = 0.01;
 /// The rounded value halfway between two others; absent if no further whole number lies between them.
 [[nodiscard]] std::optional<config::Value> middle_of(const PlanConfig& plan, const config::Value& left,
                                                      const config::Value& right);
-/// Whether two values are neighbouring whole numbers, or else differ by at most 1 %.
+/// Whether two values differ by at most 1 %, or in a plan of whole numbers by at most 1.
 [[nodiscard]] bool ends_bisection(const PlanConfig& plan, double left, double right);
 /// Returns the values that a bisection between two values may try next: their middle, then the middles of both halves,
 /// and so on. It adds only whole levels, and at most `max_count` values. Empty if the bisection has ended.
 [[nodiscard]] std::vector<config::Value> next_middles(const PlanConfig& plan, const config::Value& left,
                                                       const config::Value& right, std::size_t max_count);
 /// Inserts middles, from the back of the list, wherever two neighbours of equal sign differ by over a factor of three.
-/// The judge tests these values one after another, and would otherwise jump to a much safer value than it needs.
+/// It stops at 16 values. The judge tests them from the back, and would otherwise jump to a much safer value than it
+/// needs.
 void split_large_plan_steps(const PlanConfig& plan, std::vector<config::Value>& values);
 
 /// Describes the runs of one value under these seeds.

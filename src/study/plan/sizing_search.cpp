@@ -158,8 +158,9 @@ void SizingSearch::explore() {
   try_neighbouring_choices();
 }
 
-// Moves the best design in one direction of a range, until the finest step gains nothing. The move grows while it
-// gains. After a move without a gain, it is halved down to the finest step. That must gain twice before it grows.
+// Moves the best design in one direction of a range, until the finest step gains nothing. Each move is three times as
+// long as the last, until one gains nothing. Each is then half as long, down to the finest step. The moves grow again
+// after two finest steps have gained.
 void SizingSearch::slide(const Goal& goal, std::size_t axis, double direction) {
   constexpr double kGrowth = 3;
   constexpr int kGainsBeforeGrowth = 2;
@@ -295,15 +296,14 @@ std::optional<std::size_t> SizingSearch::with_more_slack(Goal& stricter, const D
   if (!on_new_seeds || !on_old_seeds) return std::nullopt;
   const Sample sample = sample_of(goal_, failed.design);
   for (std::size_t i = 0; i < goal_.requirements.size(); ++i) {
-    // Skip a limit that has not caused the failure: its ruling, the outcome of its test, is better than that of the
-    // whole design. A greater Ruling is a better one.
-    const bool has_better_ruling = sample.constraints[i].ruling() > failed.ruling;
-    if (has_better_ruling) continue;
+    // A Ruling is the outcome of a test, and a greater one is better. The whole design has `failed.ruling`.
+    const bool has_caused_failure = sample.constraints[i].ruling() <= failed.ruling;
+    if (!has_caused_failure) continue;
     const Requirement& requirement = goal_.requirements[i];
     const std::size_t criterion = i + 1;  // Criterion 0 is the objective.
     double slack = std::abs((*on_new_seeds)[criterion] - (*on_old_seeds)[criterion]);
-    // Add the standard errors. Only a requirement on useful work has `work`, and it has no metric with such an error.
-    if (!requirement.work) slack += errors * error_of_mean(failed.design, requirement.figure.metric);
+    const bool is_on_useful_work = requirement.work.has_value();  // Such a requirement has no metric.
+    if (!is_on_useful_work) slack += errors * error_of_mean(failed.design, requirement.figure.metric);
     // Move the limit from where the original goal has it, so that the shifts of several calls do not add up.
     const double shift = requirement.is_upper_limit() ? -slack : slack;
     stricter = stricter.with_limit(i, requirement.condition.limit + shift);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs the designs that the search for the best one tries, and gives all seeds to those that may be the best.
+// Runs the designs of a SizingSearch. Each gets the first seed, and those that may be the best get all seeds.
 #include "study/judge/goal.hpp"
 #include "study/plan/design_guide.hpp"
 #include "study/plan/sizing_steps.hpp"

@@ -77,7 +77,7 @@ class SizingSearch {
   DesignGuide guide_;
   std::vector<DesignPoint> points_;  // [designs]
   std::size_t designs_run_ = 0;
-  int rivals_left_ = 6;  // so many more may get all seeds in give_seeds_to_most_work() for leading only the means
+  int rivals_left_ = 6;  // how often give_seeds_to_most_work() may still give all seeds on weak evidence
   SearchResult result_;
 };
 

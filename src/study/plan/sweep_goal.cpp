@@ -82,8 +82,7 @@ bool Sweep::skips(std::uint64_t cell) const {
   // Only a sweep with a goal skips cells. Cells that a function makes are never skipped, since refusal_of() can only
   // test JSON.
   if (!config_.has_goal() || make_cell_) return false;
-  const std::string refusal = refusal_of(axis_changes(cell));
-  return !refusal.empty();
+  return !refusal_of(axis_changes(cell)).empty();
 }
 
 // Looks for a cell that the config accepts, among cells that are spread over the grid.

@@ -33,10 +33,9 @@ std::optional<std::uint64_t> unobserved_faults_in(std::span<const experiment::Ke
   constexpr unsigned kLastBit = 63;  // All further faults share it.
   std::uint64_t bits = 0;
   unsigned fault_count = 0;
-  for (const auto& [name, value] : facts) {
+  for (const auto& [name, has_struck] : facts) {
     if (!name.starts_with(kStruckFact)) continue;
-    const bool is_unobserved = value == 0;
-    if (is_unobserved) bits |= std::uint64_t{1} << std::min(fault_count, kLastBit);
+    if (has_struck == 0) bits |= std::uint64_t{1} << std::min(fault_count, kLastBit);
     ++fault_count;
   }
   if (fault_count == 0) return old_unobserved_faults(facts);  // An older journal may use other names.
@@ -58,7 +57,6 @@ std::vector<experiment::KeyFigure> facts_to_store(const Trial& trial, const expe
   const bool needs_facts_of_draws = is_first_seed || config.faults.any() || !chance_faults.empty();
   if (!needs_facts_of_draws || !has_random_draws(config)) return facts;
 
-  // Store that it has draws, how many assignments a fault could have struck, and which faults have struck.
   facts.push_back({kDrawsFact, 1});
   if (config.faults.any()) facts.push_back({kRiskFact, result.totals["participants"].sum.value()});
   for (const auto& [pointer, has_struck] : chance_faults)

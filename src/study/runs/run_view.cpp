@@ -49,12 +49,11 @@ std::optional<RunWork> work_in(std::span<const std::optional<double>> values,
   const auto members = stored.last(kValuesOfWork);
   // The fifth member holds `is_decided_by_start` in its lowest bit. Version 0.7.0 stored further flags above it.
   const double flags = members[4].value_or(0);
-  const bool has_lowest_flag = std::fmod(flags, 2) == 1;
   return RunWork{.useful = members[0].value_or(0),
                  .assigned = members[1].value_or(0),
                  .rounds = members[2].value_or(0),
                  .lost_share = members[3].value_or(0),
-                 .is_decided_by_start = has_lowest_flag,
+                 .is_decided_by_start = std::fmod(flags, 2) == 1,
                  .lost_in_region = {regional.begin(), regional.end()},
                  .useful_flop = flop.empty() ? 0 : flop[0].value_or(0),
                  .useful_flop_rate = flop.empty() ? 0 : flop[1].value_or(0),
@@ -129,7 +128,6 @@ RunView RecordLayout::view(const TrialRecord& record, std::uint64_t seed) const 
 }
 
 RunView RecordLayout::view(const PlanRun& run, std::uint64_t seed) const {
-  const std::vector<experiment::KeyFigure>& figures_of_record = run.facts;  // PlanRun's name for TrialRecord::figures
   RunView decoded{.seed = seed,
                   .failure = run.failure,
                   .metrics = metrics_,
@@ -137,7 +135,7 @@ RunView RecordLayout::view(const PlanRun& run, std::uint64_t seed) const {
                   .judgement = {.outcome = run.outcome, .lost_share = run.lost_share},
                   .work = work_in(run.further_figures, run.key_figures),
                   .key_figures = run.key_figures,
-                  .figures = figures_of_record,
+                  .figures = run.facts,  // PlanRun's name for TrialRecord::figures
                   .notes = run.notes};
   decoded.facts = facts_with_time(decoded, decoded.work);
 

@@ -48,7 +48,7 @@ bool has_too_few_asynchronous_turns(const experiment::RunResult& result, const p
   const auto rounds = static_cast<double>(staleness.rounds);
   const double needed_rounds = needed_turns * staleness.sum.value() / rounds;
 
-  // Also require two updates for each miner, on average.
+  // A run is also too short if it has fewer than two updates per miner.
   const bool has_few_updates = result.totals["results"].count() < 2 * result.summary.miners;
   return has_few_updates || rounds < needed_rounds;
 }
@@ -62,7 +62,7 @@ bool has_dominant_first_round(const experiment::RunResult& result) {
   const double first_s = first["duration_s"].value_or(0);
   const double first_bytes = first["bytes"].value_or(0);
 
-  // Check that the mean time of all rounds exceeds that of the later ones by the factor kNotableWarmUpSlowdown.
+  // Compare the mean time of all rounds with that of the rounds after the first.
   const double all_s = result.totals["duration_s"].sum.value();
   const auto count = static_cast<double>(result.rounds.size());
   const double notable_mean_s = kNotableWarmUpSlowdown * (all_s - first_s) / (count - 1);

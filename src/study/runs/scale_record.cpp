@@ -258,8 +258,8 @@ void append_probe_values(const experiment::ExperimentConfig& config, const exper
 }
 
 bool has_probe_values(const TrialRecord& record) {
-  constexpr std::size_t kValuesOfOldestJournals = kProbeLostShare;
-  return record.values.size() >= kValuesOfOldestJournals;
+  // Every release since 0.3.0 stores the values before kProbeLostShare.
+  return record.values.size() >= kProbeLostShare;
 }
 
 }  // namespace stakemine::study

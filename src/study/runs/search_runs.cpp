@@ -86,7 +86,7 @@ bool SearchRuns::prepare(std::span<const RunRequest> requests, std::vector<CellE
 }
 
 bool SearchRuns::simulate(std::span<const RunRequest> requests, std::vector<CellEstimate> estimates) {
-  // List the runs that have neither a record nor begun, as the trials of a Batch.
+  // List the runs that have no record and have not begun, as the trials of a Batch.
   std::vector<Trial> missing;
   std::vector<std::uint64_t> numbers;  // [missing]
   for (std::size_t cell = 0; cell < requests.size(); ++cell) {
@@ -108,10 +108,10 @@ bool SearchRuns::simulate(std::span<const RunRequest> requests, std::vector<Cell
 
   if (estimates.empty()) {
     // The caller has no estimates. Make them only if several runs may take place at the same time.
-    const bool overlaps_other_parts = has_shared_queue();
-    const bool may_overlap = overlaps_other_parts || (numbers.size() > 1 && has_parallel_runs(options));
+    const bool may_overlap = has_shared_queue() || (numbers.size() > 1 && has_parallel_runs(options));
     estimates = may_overlap ? estimate_cells(batch) : std::vector<CellEstimate>(requests.size());
-    // Overwrite the times. A study repeats a very short first run to warm up its process, which a search does not need.
+    // Overwrite the times, because a very short estimate makes a study warm up its process with an extra run. The runs
+    // of a search are not timed, so they need none.
     for (CellEstimate& estimate : estimates) estimate.seconds = 1;
   }
   return run_search_step(batch, estimates, options, data_,
