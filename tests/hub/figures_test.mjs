@@ -45,6 +45,18 @@ await runTests({
     for (const name of ['round-time', 'speed-up']) assert.match(read(`designs/${name}-with-the-advice.csv`), /^decision,20,/m);
   },
 
+  'a curve passes through a decided size that is not a listed one'() {
+    const task = {type: 'synthetic', shards: 10000, shard_work: '1 Gflop', shard_size: 0, result_size: '10 MB'};
+    const network = {hub: {bandwidth: '100 Mbit/s'}, link: {bandwidth: '100 Mbit/s'}};
+    writeFileSync(join(folder, 'peak.json'), JSON.stringify({rounds: 1, task, miners: [{count: 10}], network}));
+    stakemine('scale', 'peak.json', '--nodes', '20,500', '--out', 'peak');
+    stakemine('report', 'peak', '--figures', 'curves');
+    const decided = JSON.parse(read('peak/decision.json')).miners[0].count;
+    const rows = read('curves/round-time-with-the-advice.csv').split('\n').map((row) => row.split(','));
+    assert.ok(decided > 20 && decided < 500, `${decided} nodes`);
+    assert.deepEqual(rows.filter(([name]) => name === 'as written').map(([, size]) => Number(size)), [20, decided, 500]);
+  },
+
   'only figures of an earlier export are replaced'() {
     const file = 'again/accuracy-on-test-rows.csv';
     stakemine('report', ...rules, '--figures', 'again');

@@ -27,7 +27,7 @@ constexpr std::array<WordsOfCause, 25> kWordsOfCauses{{
     {"slow_miner", "a slow machine", "the slow machine of {}"},
     {"much_work", "a large assignment", "the large assignment of {}"},
     {"rounding", "a share that was rounded up", "{}, whose share was rounded up"},
-    {"messages", "messages", "the messages of {}"},
+    {"messages", "downloads and uploads", "the download and upload of {}"},
     {"slow_link", "a slow link", "the slow link of {}"},
     {"exchange", "the exchange among the miners", ""},
     {"pause", "pauses", "a pause of {}"},

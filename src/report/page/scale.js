@@ -80,20 +80,31 @@ function addAdvisedCharts(id) {
 // The mean of only those runs that reach the target would be too short.
 const reachesTarget = (i) => network.time_to_target_s.count[i] > 0 && network.time_to_target_s.count[i] === network.round_time_s.count[i];
 
+// Adds a decided size that is not a listed one to the points of its curve. The curve would otherwise miss its own optimum.
+function withDecidedSize(points, line, key) {
+  const y = {time_s: line.time_s.value, throughput: line.throughput}[key];
+  if (y === undefined || points.some(({x}) => x === line.nodes)) return points;
+  return [...points, {x: line.nodes, y}].sort((left, right) => left.x - right.x);
+}
+
+function curveAsWritten(points, key) {
+  return {name: 'as written', colour: 'run', points: data.decision.is_as_written ? withDecidedSize(points, data.decision, key) : points};
+}
+
 // The decided settings are drawn at every size. A larger mark shows the promise, which has other seeds.
 // The titles are also the names of exported figures, so they equal those of addAdvisedCharts().
 function addDecision() {
   const id = addPart('decision', 'The decision beside the config as written');
   const lines = [['decision', data.decision, 'good', 'rect'], ['with more hardware', data.hardware, 'third', 'triangle']].filter(([, line]) => line);
   const curves = (key) => lines.filter(([, line]) => line.curve.length).map(([name, line, colour, symbol]) =>
-    ({name, colour, symbol, points: line.curve.map((point) => ({x: point.nodes, y: point[key], loss: point.loss}))}));
+    ({name, colour, symbol, points: withDecidedSize(line.curve.map((point) => ({x: point.nodes, y: point[key], loss: point.loss})), line, key)}));
   const promises = lines.map(([name, {nodes: x, time_s: {value: y, low, high}}, colour]) =>
     ({name, colour, symbol: 'diamond', size: 16, line: false, points: [{x, y, low, high}]}));
   if (data.throughput) addThroughput(id, lines, curves('throughput'));
   const measure = data.target ? 'time_to_target_s' : 'round_time_s';
-  const written = {name: 'as written', colour: 'run', points: withLosses(measure).map((point, i) => (!data.target || reachesTarget(i) ? point : {x: point.x, y: null}))};
+  const written = curveAsWritten(withLosses(measure).map((point, i) => (!data.target || reachesTarget(i) ? point : {x: point.x, y: null})), 'time_s');
   addNodeChart(id, {title: data.target ? 'Time to the target with the advice' : 'Round time with the advice', measure, key: [written, ...promises],
-    gist: 'A diamond marks the decided size, with its time on new seeds. The lines have the seeds of the table.', series: [...promises, written, ...curves('time_s')]});
+    gist: 'A diamond marks the decided size, with its time on new seeds. The listed sizes have the seeds of the table.', series: [...promises, written, ...curves('time_s')]});
   if (curves('time_s').length) addDecidedTimes(curves('time_s'), written, measure);
   if (data.target || !speedUps.length || !curves('speed_up').length) return;
   addNodeChart(id, {title: 'Speed-up with the advice', measure: 'speed_up', gist: 'Chunks, deadlines and aggregators follow the size.',
@@ -103,7 +114,7 @@ function addDecision() {
 // If the job grows with the nodes, the best size may have the longest round. So this chart comes first.
 function addThroughput(id, lines, curves) {
   const points = data.throughput.as_written.map(({nodes: x, throughput: y, loss}) => ({x, y, loss}));
-  const written = {name: 'as written', colour: 'run', points};
+  const written = curveAsWritten(points, 'throughput');
   const marks = lines.map(([name, {nodes: x, throughput: y}, colour]) => ({name, colour, symbol: 'diamond', size: 16, line: false, points: [{x, y}]}));
   addNodeChart(id, {title: 'Throughput with the advice', measure: data.throughput.counts_flop ? 'useful_flop_rate' : 'useful_rate', key: [written, ...marks],
     gist: `Useful ${data.throughput.counts_flop ? 'work' : 'shards'} in a second. The job grows with the nodes, so the best size has the highest throughput.`, series: [...marks, written, ...curves]});

@@ -6,6 +6,14 @@
 const usedKinds = (kinds, rows) => kinds.filter(([key]) => rows.some((row) => row[key] > 0))
     .map(([key, name, colour]) => ({key, name, colour, symbol: 'rect'}));
 
+// Names the coordinator's link as the table of causes does, if no other shared link has delayed the run.
+function waitKindsOfRun() {
+  const {hub_s: hubTime, shared_link_s: sharedTime} = summary.waits ?? {};
+  const isOnlyHub = hubTime > 0 && hubTime >= 0.999 * sharedTime;
+  return kWaitKinds.map(([key, name, colour]) =>
+    [key, key === 'shared_link_s' && isOnlyHub ? 'coordinator’s link' : name, colour]);
+}
+
 // The series and the tooltip of a chart with one stacked bar for each row. seconds: the unit of its time axis.
 function stackedTimes(colours, {rows, kinds, seconds, titleOf}) {
   return {
@@ -19,7 +27,7 @@ function stackedTimes(colours, {rows, kinds, seconds, titleOf}) {
 }
 
 function addWaitsByRound() {
-  const rows = data.waits.rounds.map(separateWaits), kinds = usedKinds(kWaitKinds, rows);
+  const rows = data.waits.rounds.map(separateWaits), kinds = usedKinds(waitKindsOfRun(), rows);
   const {unit, seconds} = timeUnit(summary.longest_round_s);
   const shown = rows.length < summary.rounds ?
     `${count(rows.length)} of ${plural(summary.rounds, 'round')}, among them the slowest. ` : '';
@@ -71,7 +79,7 @@ function addTimeline() {
   }
   const end = slowest ? summary.longest_round_s : timeline.duration_s;
   const {unit, seconds} = timeUnit(end);
-  const kinds = usedKinds([...kWaitKinds, ['idle_s', 'waiting for the others', 'line'],
+  const kinds = usedKinds([...waitKindsOfRun(), ['idle_s', 'waiting for the others', 'line'],
                            ['missing_s', 'no update arrived', 'soft']], rows);
   addChart('time-charts', {
     title: slowest ? `The slowest round: round ${count(slowest.round)}` :

@@ -94,6 +94,7 @@ void write_decided_line(PageMembers& members, std::string_view name, const std::
   members.object(name, [&] {
     const study::DecidedDesign& design = line->design;
     members.count("nodes", design.nodes);
+    members.flag("is_as_written", design.set.empty());
     write_estimate(members, "time_s",
                    {design.time_s, design.interval.value_or(statistics::Interval{design.time_s, design.time_s})});
     members.number("throughput", line->throughput);
