@@ -214,6 +214,21 @@ class Validators(unittest.TestCase):
         fields = self.VOTES | {"task": BASE["task"], "validators": [{"name": "x"}, {"count": 3, "bandwidth": 8e6}]}
         self.assertGreater(end_s(run(faults=partition(2, 2.5, "x"), **fields)), end_s(run(**fields)) + 4)
 
+    # A cut at 2 s breaks all three transfers of 40 s, so the leader sends again. By then "a" has crashed, and a further
+    # cut breaks the transfer to "b". The leader and "c" still hold three quarters of the stake.
+    def test_an_earlier_cut_of_a_crashed_validator_does_not_end_a_later_transfer(self) -> None:
+        stakes = {"leader": 40, "a": 10, "b": 15, "c": 35}
+        cuts = [{"groups": ["a", "b", "c"], "from": 2, "until": 3}, {"groups": ["b"], "from": 110, "until": 111}]
+        result = run(
+            task=SHARDS | {"shards": 1, "shard_time": 0.001, "result_size": 40 * MB},
+            miners=[{"count": 1}],
+            validators=[{"name": name, "stake": stake, "bandwidth": "8 Mbit/s"} for name, stake in stakes.items()],
+            consensus={"type": "quorum", "timeout": 100, "attempts": 2, "leader": {"timeout": 5, "check": 0}},
+            faults={"churn": [{"groups": ["a"], "from": 50, "until": 10000}], "partitions": cuts},
+        )
+        self.assertEqual(result.summary["quorum"]["committed"], 1)
+        self.assertEqual(result.summary["quorum"]["attempts"], 1)
+
     def test_those_that_have_not_joined_have_no_turn_and_no_vote(self) -> None:
         old, new = {"count": 2, "stake": 2}, {"name": "new", "count": 2, "stake": 2}
         late = {"churn": [{"groups": ["new"], "effect": "leave", "until": 3.9}]}

@@ -56,6 +56,7 @@ Request ValidatorTransfer::begin(std::vector<Delivery> deliveries, VirtualTime n
 void ValidatorTransfer::look_up_faults(Delivery& delivery, std::uint64_t tag, VirtualTime now) {
   delivery.is_done = false;
   delivery.has_responded = false;
+  delivery.breaks = kNever;
   delivery.responds = kNever;
   delivery.carried_bytes = 0;
 

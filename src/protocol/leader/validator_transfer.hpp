@@ -27,7 +27,7 @@ class ValidatorTransfer final : private engine::WaitCondition {
     bool is_lost = false;           ///< the message does not reach the validator in time
     bool is_done = false;           ///< the validator has got the message and done the work; final after end()
     double carried_bytes = 0;       ///< the part that has arrived, if the wait has ended first; set by end()
-    VirtualTime breaks = kNever;    ///< when the validator is first cut off; updated only if is_awaited()
+    VirtualTime breaks = kNever;    ///< when the validator is first cut off; kNever unless is_awaited()
     VirtualTime responds = kNever;  ///< when the delivery ends, if its message has arrived
     bool has_responded = false;
 
