@@ -215,6 +215,17 @@ class OwnWork(unittest.TestCase):
             written_s = sm.run(config(miners=[{"count": study.decision["nodes"]}])).summary["round_s"]
             self.assertLessEqual(sm.run(study.designs["decision"]).summary["round_s"], written_s)
 
+    def test_scale_says_that_its_runs_end_before_the_outages_settle(self) -> None:
+        # The outages settle after 20 time constants, each of 600 * 6 / 606 s.
+        faults = {"churn": [{"type": "exponential", "up": "10 min", "down": "6 s"}]}
+        config = network(Listing()) | {"protocol": {"deadline": "1 s", "reassign": 2}}
+
+        def said(**sections):
+            return " ".join(finding["clause"] for finding in sm.scale(config | sections, nodes=[4], repetitions=2).findings)
+
+        self.assertIn("your own code gets no longer runs; the outages need 119 s", said(faults=faults))
+        self.assertNotIn("longer runs", said())
+
     def test_profile_leaves_out_the_copy_of_a_result(self) -> None:
         class SlowToCopy(list):
             def __reduce_ex__(self, _):

@@ -279,6 +279,10 @@ class Goal(Case):
         failures = {(row["deadline"], row["failure"]) for row in laws.read_rows(self.folder / "plan/plan.csv")}
         self.assertEqual(failures, {("1 s", "got no updates"), ("100 s", "")})
 
+    def test_a_small_limit_differs_from_its_neighbours(self):
+        text = self.study("sweep", axes=[QUORUM], require=["lost_share <= 0.1 %"])
+        self.assertRegex(text, "0.09 %: .* 0.11 %: ")
+
     def test_no_share_above_100_percent_is_offered_as_a_limit(self):
         text = self.study("sweep", axes=[QUORUM], require=["lost_share <= 95 %"])
         self.assertIn("85.5 %: no change", text)

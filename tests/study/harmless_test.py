@@ -127,6 +127,18 @@ class TimeLimits(Case):
         self.assertEqual(slower["quorum"]["uncommitted"], 0, self.said)
         self.assertLess(slower["round_s"], 20, self.said)  # As written, it takes over a minute.
 
+    def test_a_fitted_limit_on_a_link_that_would_lose_packets_gets_a_caution(self):
+        task = {"type": "synthetic", "shards": 4096, "shard_time": "76 us", "shard_size": 0, "result_size": 528}
+        links = {"hub": {"bandwidth": "100 Mbit/s"}, "link": {"bandwidth": "10 Mbit/s", "latency": "2 ms"}}
+        crash = {"churn": [{"type": "window", "from": "1 ms", "until": "1 h", "share": 0.01}]}
+        network = {"rounds": 3, "task": task, "miners": [{"count": 512}], "network": links, "faults": crash,
+                   "protocol": {"deadline": "10 s", "reassign": 2}}
+        decision, _, hardware = self.scale(network, "512", "--repetitions=2").partition("With more hardware")
+        self.assertRegex(decision, "/protocol/deadline=.*Its time limits may be too short")
+        # Ten servers leave no link full.
+        self.assertIn("/protocol/deadline=", hardware)
+        self.assertNotIn("may be too short", hardware)
+
     def test_the_wait_for_a_silent_leader_is_fitted(self):
         for has_ratings in False, True:
             self.scale_votes({"timeout": "1 s", "leader": {"timeout": "5 min"}}, has_ratings)
@@ -275,6 +287,30 @@ class Lines(Case):
         hub = {"hub": {"bandwidth": "1 Gbit/s"}, "link": {"bandwidth": "10 Gbit/s"}}
         said = self.scale({"rounds": 1, "task": task, "miners": [{}], "network": hub}, "2,8")
         self.assertRegex(said, r"Decision: 8 nodes.*More nodes can gain little, because the coordinator or its link is busy 8\d")
+
+    def test_runs_that_miss_a_rare_crash_do_not_deny_the_gain_of_a_protection(self):
+        task = {"type": "synthetic", "shards": 8000, "shard_time": "1 s"}
+        faults = {"churn": [{"type": "exponential", "up": "365 d", "down": "10 min"}]}
+        said = self.scale({"rounds": 2, "task": task, "miners": [{"count": 800}], "faults": faults,
+                           "protocol": {"deadline": "1 h", "reassign": 2}}, "800")
+        self.assertIn("/protocol/deadline", self.decided()["set"], said)
+        self.assertIn("is too rare", said)
+        self.assertNotIn("no time in these runs", said)
+
+    def test_a_trade_off_that_needs_better_links_says_so(self):
+        validators = [{"count": 4, "latency": "20 ms"}, {"count": 3, "latency": "2 s"}]
+        said = self.scale({"rounds": 2, "task": SHARDS, "miners": [{"count": 48}], "validators": validators,
+                           "consensus": {"type": "quorum", "timeout": "30 s"}}, "48")
+        self.assertRegex(said, "With a trade-off.*/validators/1/latency.*You must first upgrade")
+
+    def test_a_run_names_the_shards_that_free_riders_take_from_a_queue(self):
+        miners = [{"count": 9}, {"count": 1, "behavior": "free_rider"}]
+        self.write("riders.json", {"rounds": 1, "task": SHARDS | {"shards": 100}, "miners": miners})
+        self.assertIn("(for 10.0 % of the stake)", self.call("run", "riders.json", "--out=plain"))
+        said = self.call("run", "riders.json", "--set=/protocol/dispatch/chunk=1", "--out=queue")
+        share = self.read("queue/summary.json")["attack"]["work_share"]
+        self.assertGreater(share, 0.5)
+        self.assertIn(f"for 10.0 % of the stake and {100 * share:.1f} % of the shards", said)
 
     def test_written_retries_are_not_raised_without_a_gain(self):
         self.call("scale", "dask", "--nodes=4", "--set=/task/shards=400", "--set=/faults/churn/0/effect=crash", "--out=out")

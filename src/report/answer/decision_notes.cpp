@@ -39,6 +39,14 @@ Clause missed_fault_of(const ScaleReport& report, const DecisionLine& line) {
   return say("Its runs end after {}, {}.", decided_time(report, line.run_s), before_fault(report, *line.missed_fault));
 }
 
+Clause untested_outages(const ScaleReport& report, const DecisionLine& line) {
+  if (!line.untested_horizon_s || report.target) return {};
+  return say(
+      "Only the first {} were tested, because your own code gets no longer runs; the outages need {} to show their "
+      "full effect (use more `--rounds`).",
+      format_duration(line.run_s), format_duration(*line.untested_horizon_s));
+}
+
 Clause doubt_about_line(const ScaleReport& report, const DecisionLine& line) {
   const DecidedDesign& design = line.design;
   if (design.is_confirmed) return {};
@@ -88,6 +96,8 @@ std::vector<Clause> facts_of_line(const ScaleReport& report, const DecisionLine&
   if (line.pay_moved.after > std::max(kMuchPay, line.pay_moved.before + study::kLeastDifference))
     notes.push_back(say("{} of the pay does not follow stake.", format_percent(line.pay_moved.after)));
   notes.push_back(effect_of_tcp(report, line));
+  if (line.may_lack_margin)
+    notes.emplace_back("Its time limits may be too short, because lost packets make real rounds longer.");
   notes.push_back(missed_fault_of(report, line));
   // The curve has this note for the config as written.
   if (line.longer != nullptr && !line.design.set.empty()) notes.push_back(unsettled_outages(*line.longer));
@@ -161,6 +171,7 @@ std::vector<Clause> notes_on_line(const ScaleReport& report, const DecisionLine&
 std::vector<Clause> notes_on_decision(const ScaleReport& report, const study::Decision& decision) {
   std::vector<Clause> notes = notes_on_line(report, *decision.own);
   notes.insert(notes.begin(), quality_of_decision(report, decision));
+  notes.push_back(untested_outages(report, *decision.own));
   notes.push_back(reason_without_gain(report, *decision.own));
   if (decision.has_quorum) notes.emplace_back("Work that your quorum drops does not count against a design.");
   if (!decision.undecided.empty())

@@ -152,8 +152,9 @@ class DesignFindings {
     const double limit = changed.requirements[index].condition.limit;
     if (limit == requirement.condition.limit || !range_of(figure_of(requirement.figure.path).unit).contains(limit))
       return {};
+    const std::string& path = requirement.figure.path;
     const std::string text =
-        with_currency(format_result(requirement.figure.path, limit), requirement.figure.path, study_->currency);
+        with_currency(format_beside_limit(path, limit, requirement.condition.limit), path, study_->currency);
     const auto best = share > 0 ? study_->trade_offs[index].looser : study_->trade_offs[index].tighter;
     if (!best) return say("{}: not met", text);
     if (best == study_->result.chosen) return say("{}: no change", text);

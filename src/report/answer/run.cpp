@@ -11,6 +11,7 @@
 #include "report/compat/figure_topics.hpp"
 #include "report/store/summary_pointer.hpp"
 #include "report/text/judgement_words.hpp"
+#include "study/judge/figure_estimate.hpp"
 
 #include <cmath>
 
@@ -36,6 +37,15 @@ Clause note_of_epsilon(const JudgedRun& run) {
   return has_groups ? say("{}; more for a group of rows", note) : note;
 }
 
+// Attackers may take far more of the job than their stake or their pay suggests, for example from a queue.
+Clause note_of_attackers_pay(const JudgedRun& run) {
+  Clause note = say("for {} of the stake", run.at("attack/stake_share"));
+  const double stake_share = run.number("attack/stake_share").value_or(0);
+  const double work_share = run.number("attack/work_share").value_or(0);
+  if (work_share <= stake_share + study::kLeastDifference) return note;
+  return say("{} and {} of the shards", note, run.at("attack/work_share"));
+}
+
 // The copies for checks arrive too, but they fill no buffer.
 std::string updates_of_round(const JudgedRun& run) {
   const auto& accepted = run.result.totals["accepted_results"];
@@ -46,7 +56,7 @@ std::string updates_of_round(const JudgedRun& run) {
 // Says what a key figure must be read with.
 Clause note_of_key_figure(const JudgedRun& run, const std::string& path) {
   const experiment::Judgement& judgement = run.judgement;
-  if (path == "attack/reward_share") return say("for {} of the stake", run.at("attack/stake_share"));
+  if (path == "attack/reward_share") return note_of_attackers_pay(run);
   if (path == "verification/error_rate") return "of the accepted work is wrong";
   if (path == "destroyed_work" && run.number("lost_share") == 0.0) return "but no shard was lost";
   if (path == "cost/total") return say("{} a round", run.at("cost/per_round"));

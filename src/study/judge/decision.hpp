@@ -72,6 +72,9 @@ struct DecisionLine {
   double hub_utilisation = 0;
   SideEffects side_effects{};
   bool lacks_seeds = false;  ///< the budget has allowed too few seeds to confirm it
+  /// The time in which the outages settle, if its runs are shorter and code of the user's prevents longer ones.
+  std::optional<double> untested_horizon_s{};
+  bool may_lack_margin = false;  ///< it sets a time limit, and its runs warn that real links would lose packets
 };
 
 /// Describes a run of the search that has failed, usually in a rule of the user's.

@@ -94,6 +94,10 @@ bool depends_on_rounds(const experiment::ExperimentConfig& config) {
   return outages.happens_once || outages.trace_ends_s || config.privacy;
 }
 
+double settling_time_s(const network::FaultsConfig& faults) {
+  return horizon_of(faults).settles_s;
+}
+
 std::optional<LongerLength> longer_length(const experiment::ExperimentConfig& config, const RunLength& run,
                                           double max_assignments, double fewest_rounds) {
   constexpr double kMaxTimesAsLong = 1000;

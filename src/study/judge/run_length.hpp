@@ -33,6 +33,9 @@ struct LongerLength {
 /// Whether other rounds would make another experiment: its faults have fixed times, or its privacy depends on them.
 [[nodiscard]] bool depends_on_rounds(const experiment::ExperimentConfig& config);
 
+/// Returns the time in which the random outages reach their steady state; 0 without any.
+[[nodiscard]] double settling_time_s(const network::FaultsConfig& faults);
+
 /// Returns the length of the longer run: eight times the rounds of `run`, or until the horizon if that is later. Absent
 /// if the config describes one episode, uses the wall clock, or calls code of the user's.
 /// \param max_assignments the budget of the longer run. \param fewest_rounds it wants at least so many.

@@ -97,7 +97,8 @@ std::vector<SettingRow> settings_of(const WrittenSize& size) {
     if (!values.empty()) rows.push_back(constant_row(setting, std::move(values)));
   }
   // Append the row that brings the weakest machines and links to the typical level.
-  const Change levelling = levellings_of(size.config, kLargestPurchase).to_typical;
+  Change levelling = levellings_of(size.config, kLargestPurchase).to_typical;
+  if (!levelling.empty()) levelling.front().caution = "You must first upgrade or move the weakest machines or links.";
   const SettingValue typical{.name = "typical", .change = levelling, .role = DesignRole::levelling};
   rows.push_back(constant_row(Setting::levelling, {typical}));
   return rows;

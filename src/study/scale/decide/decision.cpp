@@ -7,6 +7,8 @@
 #include "stakemine/network/star.hpp"
 
 #include "study/judge/figure_estimate.hpp"
+#include "study/judge/run_length.hpp"
+#include "study/runs/random_draws.hpp"
 #include "study/scale/decide/side_effects.hpp"
 #include "study/scale/decide/winners.hpp"
 #include "study/scale/explain/remedies.hpp"
@@ -74,6 +76,10 @@ void add_figures_of_promise(const Promise& promise, const experiment::Experiment
   // Find the longest run, and a scheduled fault that even this run has not reached.
   for (const Probe& run : runs) line.run_s = std::max(line.run_s, run.time_s);
   line.missed_fault = fault_event_after(config.faults, line.run_s);
+
+  // A config with code of the user's gets no longer runs, which would show the steady state of its outages.
+  const double settling_s = settling_time_s(config.faults);
+  if (settling_s > line.run_s && has_users_code(config) && !config.stop_when) line.untested_horizon_s = settling_s;
 
   // Leave out the share of idle miners if the run is asynchronous, because its rounds have only a few updates.
   if (!config.protocol.is_asynchronous()) line.idle_share = mean_of_runs(runs, idle_share);
@@ -238,6 +244,10 @@ class DecisionSearch {
     line.curve = curve_of(winner);
   }
 
+  [[nodiscard]] bool warns_of_lost_packets(const Probe& run) const {
+    return std::ranges::count(evaluator_.notes_of(run), "packet_loss", &experiment::RunNote::kind) > 0;
+  }
+
   // Describes a winner as a line of the answer.
   std::optional<DecisionLine> line_of(const Winner& winner) {
     if (!winner.exists()) return std::nullopt;
@@ -250,6 +260,8 @@ class DecisionSearch {
                       .longer = promise.longer,
                       .lacks_seeds = promise.lacks_seeds};
     add_figures_of_promise(promise, study_.base(), line);
+    const bool sets_time_limit = std::ranges::any_of(promise.change, is_time_limit);
+    line.may_lack_margin = sets_time_limit && warns_of_lost_packets(promise.runs.front());
 
     // Add the figures that need further runs.
     together({
