@@ -223,7 +223,7 @@ class OwnWork(unittest.TestCase):
         def said(**sections):
             return " ".join(finding["clause"] for finding in sm.scale(config | sections, nodes=[4], repetitions=2).findings)
 
-        self.assertIn("your own code gets no longer runs; the outages need 119 s", said(faults=faults))
+        self.assertIn("your own code gets no longer runs; the outages need 1 min 59 s", said(faults=faults))
         self.assertNotIn("longer runs", said())
 
     def test_profile_leaves_out_the_copy_of_a_result(self) -> None:
