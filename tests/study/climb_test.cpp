@@ -72,13 +72,13 @@ class TableOfTimes final : public Screening {
   std::map<std::uint64_t, SettingMenu> menus_;
 };
 
-ScaleStudy study_of_two_sizes() {
+ScaleStudy study_of_two_sizes(const std::string& further_sections = "") {
   ScaleOptions options;
   options.nodes = {4, 64};
   options.threads = {1};
-  constexpr const char* kConfig =
-      R"({"rounds": 1, "task": {"type": "synthetic", "shards": 1000, "shard_time": 1}, "miners": [{"count": 4}]})";
-  return {experiment::read_config_text(kConfig, "test"), options};
+  const std::string sections =
+      R"("rounds": 1, "task": {"type": "synthetic", "shards": 1000, "shard_time": 1}, "miners": [{"count": 4}])";
+  return {experiment::read_config_text("{" + sections + further_sections + "}", "test"), options};
 }
 
 class SearchOnTable : public testing::Test {
@@ -149,6 +149,19 @@ TEST_F(SearchOnTable, TheBestSizeAsWrittenRacesBesideFarBetterDesigns) {
   EXPECT_TRUE(std::ranges::is_sorted(finalists, {}, &Screened::penalised_time));
   EXPECT_EQ(std::ranges::count(finalists, ScaleDesign{64}, &Screened::design), 1);
   EXPECT_LE(finalists.size(), 5U + 4);  // five kinds, the config as written, a queue and two standard designs
+}
+
+TEST_F(SearchOnTable, UnderFaultsTheLargestSizeRacesEvenIfItScreensBadly) {
+  const auto races_largest_size = [](const ScaleStudy& searched) {
+    TableOfTimes unlucky{searched};
+    unlucky.written_round_s = [](double nodes) { return nodes == 64 ? 100 : 1000 / nodes; };
+    const auto has_largest_size = [](const Screened& finalist) { return finalist.design.nodes == 64; };
+    const std::vector<Screened> finalists = find_finalists(unlucky).settings;
+    return std::ranges::any_of(finalists, has_largest_size);
+  };
+  EXPECT_FALSE(races_largest_size(study));
+  EXPECT_TRUE(races_largest_size(study_of_two_sizes(
+      R"(, "protocol": {"deadline": 600}, "faults": {"churn": [{"type": "exponential", "up": "4 h", "down": 120}]})")));
 }
 
 TEST_F(SearchOnTable, HardwareRacesApartAndOnlyIfItGains) {

@@ -201,6 +201,17 @@ class Fallback(Case):
         self.assertIn("Decision: 12 nodes", self.scale(network, "12,24"))
 
 
+class UnluckySeeds(Case):
+    def test_crashes_in_both_seeds_of_the_climb_do_not_rule_out_the_largest_size(self):
+        # Under the seeds 81 and 82, crashes strike 48 nodes, but not 24. These need 800 / 24 s even without a crash.
+        task = {"type": "synthetic", "shards": 800, "shard_work": "1 Gflop", "shard_size": "1 kB", "result_size": "500 kB"}
+        links = {"hub": {"bandwidth": "1 Gbit/s"}, "link": {"bandwidth": "1 Gbit/s", "latency": "30 ms"}}
+        self.scale({"seed": 81, "rounds": 3, "task": task, "miners": [{"count": 12}], "network": links,
+                    "protocol": {"message_time": "300 ms", "deadline": "600 s", "reassign": 0},
+                    "faults": {"churn": [{"type": "exponential", "up": "4 h", "down": "2 min"}]}}, "12,48")
+        self.assertLess(self.summary(self.decision(), "--rounds=100")["round_s"], 40, self.said)
+
+
 class OrderOfGroups(Case):
     def test_the_decision_keeps_its_promise_and_its_wrong_work_with_the_groups_reversed(self):
         batch = {"type": "timing", "parameters": "125M", "number_size": "fp16", "step_work": "4 Pflop", "shards": 512}

@@ -214,6 +214,15 @@ std::vector<Screened> best_where(Screening& screening, const std::vector<Screene
   return {};
 }
 
+// Under faults, crashes may have struck all short runs of the largest size, and none of a smaller one. Returns the best
+// ranked design of that size, so that the further seeds of the race can correct this.
+std::vector<Screened> best_of_largest_size(Screening& screening, const std::vector<Screened>& ranked) {
+  if (!screening.study().base().faults.can_lose()) return {};
+  for (const Screened& candidate : ranked)
+    if (candidate.design.nodes == screening.largest()) return {candidate};
+  return {};
+}
+
 bool is_as_written(const AppliedDesign& applied) {
   return applied.change.empty();
 }
@@ -256,6 +265,7 @@ std::vector<Screened> finalists_of(Screening& screening, const std::vector<Climb
     finalists.add(best_where(screening, ranked, is_plain_star));
     finalists.add(standard_designs(screening, bases_with_hardware(climbs, ranked), role));
   } else {
+    finalists.add(best_of_largest_size(screening, ranked));
     finalists.add(standard_designs(screening, bases_among_sizes(screening, ranked), role));
   }
   return finalists.best_first();
