@@ -13,7 +13,7 @@ EXPECTED = {
     "--compile": {"g++"},
     "--page": {"web"},
     "--python": {"pybind11-dev"},
-    "--lint": {"shellcheck", "eslint", "numpy"},
+    "--lint": {"shellcheck", "eslint", "numpy", "libsimgrid-dev"},
     "--package": SUITE | {"dpkg-dev", "file"},
     "--bench": SUITE | {"libcaf-dev"},
     "--tsan": SUITE | {"dpkg-dev"},
