@@ -124,6 +124,10 @@ class Containers(ProgramTest):
                 done = self.on_server(64, *words, "--threads", "64", threads=threads, status=1)
                 self.assertIn("lower --threads", done.stderr.splitlines()[-1])
 
+    def test_a_second_failure_does_not_repeat_the_line(self):
+        done = self.on_server(64, *WALL, "--threads", "64", threads=1, late="yes", status=1)
+        self.assertEqual(done.stderr.count("lower --threads"), 1, done.stderr)
+
     def test_a_study_that_loses_its_threads_can_be_resumed(self):
         self.write_network(5000)
         words = (*self.studies[0], "--no-advice")

@@ -3,14 +3,17 @@
 //   IMITATED_CORES    the number of cores, which is required; a process that is bound to one core stays so
 //   IMITATED_THREADS  the most threads that the process may have at once
 //   IMITATED_STARTS   the number of threads that can be started at all, as if other processes took each one that ends
+//   IMITATED_LATE     if set, a worker of oneTBB fails to start another one while the process ends
 //   IMITATED_PEAKS    a file that receives the most threads and the most resident kibibytes when the process ends
 #include <atomic>
 #include <cerrno>
 #include <climits>
 #include <cstdio>
 #include <cstdlib>
+#include <exception>
 #include <fstream>
 #include <new>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 
@@ -53,6 +56,15 @@ void* run_counted(void* start) {
   std::ifstream status{"/proc/self/status"};
   for (std::string word; status >> word;)
     if (word == "VmHWM:" && status >> word) std::ofstream{file} << threads.peak << ' ' << word << '\n';
+}
+
+[[gnu::destructor]] void fail_late() {
+  if (std::getenv("IMITATED_LATE") == nullptr) return;
+  try {
+    throw std::runtime_error("pthread_create has failed");
+  } catch (const std::runtime_error&) {
+    std::terminate();
+  }
 }
 
 }  // namespace stakemine::imitated_server

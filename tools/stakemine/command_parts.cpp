@@ -13,6 +13,7 @@
 #include "report/text/table.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <cerrno>
 #include <charconv>
 #include <cmath>
@@ -37,6 +38,19 @@ std::optional<std::uint64_t> whole_number(std::string_view text) {
   return static_cast<std::uint64_t>(number);
 }
 
+bool is_lack_of_threads(const std::exception& error) {
+  return engine::is_failed_start_of_worker(error) || dynamic_cast<const engine::OutOfThreads*>(&error) != nullptr;
+}
+
+// Prints only once, because a worker of oneTBB may fail too while the program ends. The lock keeps the later thread
+// from ending the process before the first has printed.
+void print_lack_of_threads() {
+  static std::atomic_flag is_printed;
+  ::flockfile(stderr);
+  if (!is_printed.test_and_set()) std::fprintf(stderr, "stakemine: %s\n", engine::OutOfThreads::kLine);
+  ::funlockfile(stderr);
+}
+
 }  // namespace
 
 int exit_status_of(const std::exception& error) {
@@ -50,8 +64,8 @@ void print_error(const std::exception& error) {
   }
   if (dynamic_cast<const std::bad_alloc*>(&error) != nullptr) {
     std::fputs("stakemine: out of memory\n", stderr);
-  } else if (engine::is_failed_start_of_worker(error)) {
-    std::fprintf(stderr, "stakemine: %s\n", engine::OutOfThreads::kLine);
+  } else if (is_lack_of_threads(error)) {
+    print_lack_of_threads();
   } else {
     print_note(std::string{"stakemine: "} + error.what());
   }
@@ -71,7 +85,7 @@ void explain_termination_at_limits() {
     try {
       if (std::current_exception()) throw;
     } catch (const std::exception& error) {
-      if (engine::is_failed_start_of_worker(error) || dynamic_cast<const engine::OutOfThreads*>(&error)) end_with(error);
+      if (is_lack_of_threads(error)) end_with(error);
     } catch (...) {
     }
     if (lacks_memory) end_with(std::bad_alloc{});
