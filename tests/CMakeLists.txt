@@ -63,7 +63,7 @@ endfunction()
 set(STAKEMINE_LONG_SEED 2 CACHE STRING "Seed of the random configs of the long tests")
 
 foreach(folder core config engine network learning stake aggregation adversary consensus incentive privacy protocol statistics tasks experiment study game stress report
-        hub contract guards manual scenario tables random random/laws round reference model_check fuzz tsan validation python lint ranks releases install money own_work)
+        hub contract guards manual scenario tables random random/laws round reference model_check fuzz tsan validation python lint ranks releases install money own_work defaults)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt)
     add_subdirectory(${folder})
   endif()

@@ -12,10 +12,10 @@ namespace stakemine {
 namespace {
 
 // Raise a number at most once between two releases. docs/reference/upgrading.md states the current ones.
-constexpr std::uint32_t kResultsVersion = 14;
-constexpr std::uint32_t kFolderFormat = 4, kJournalFormat = 11, kCheckpointFormat = 13, kModelFormat = 6;
+constexpr std::uint32_t kResultsVersion = 15;
+constexpr std::uint32_t kFolderFormat = 4, kJournalFormat = 11, kCheckpointFormat = 14, kModelFormat = 6;
 // If a `serialize` function or the list of a round's metrics changes, set this to kCheckpointFormat.
-constexpr std::uint32_t kOldestRestorableCheckpoint = 13;
+constexpr std::uint32_t kOldestRestorableCheckpoint = 14;
 
 constexpr std::string_view kResultsPart = "version of results";
 // Releases up to 0.2.0 did not store this part. Their numbers are continued with any math library.
