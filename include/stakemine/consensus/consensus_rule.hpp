@@ -41,7 +41,7 @@ struct RatingOptions {
   YumaOptions yuma;
   /// Number of epochs in which a rating counts unless the validator rates the miner again; nullopt: no limit.
   std::optional<std::uint64_t> rating_epochs = std::nullopt;
-  RatedWork rated_work = RatedWork::latest;
+  RatedWork rated_work = RatedWork::epoch;
 };
 
 /// How validators take turns as the coordinator.
@@ -105,7 +105,7 @@ class YumaRule final : public ConsensusRule {
     std::optional<double> rating_deadline_s;
     std::optional<QuorumOptions> quorum;
     std::optional<std::uint64_t> rating_epochs = std::nullopt;  ///< ≥ 1
-    RatedWork rated_work = RatedWork::latest;
+    RatedWork rated_work = RatedWork::epoch;
     static const config::ObjectDescription& description();
   };
   explicit YumaRule(const Options& options) : options_(options) {}

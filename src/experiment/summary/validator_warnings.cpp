@@ -99,20 +99,9 @@ std::string unused_hub(const ExperimentConfig& config) {
                      place_of_leader(config));
 }
 
-std::string rating_of_latest_updates(const NetworkRun& run) {
-  constexpr double kNotableShareOfRatings = 0.05;
-  const protocol::ValidatorTotals& totals = run.validator_totals;
-  if (totals.moved_ratings <= kNotableShareOfRatings * static_cast<double>(totals.epochs)) return {};
-  return fmt::format(
-      "validators rate only each miner's latest update of an epoch, which moves {:.0f} % of the miners' ratings away "
-      R"(from those that did the work; to rate all work, set /consensus/rated_work to "epoch")",
-      100 * totals.moved_ratings / static_cast<double>(totals.epochs));
-}
-
 }  // namespace
 
 void add_validator_warnings(const Network& network, const NetworkRun& run, Warnings& warnings) {
-  add_warning(warnings, "latest_updates_rated", rating_of_latest_updates(run));
   const auto leader = leader_options(network.config);
   if (!leader || !run.leaders) return;
   if (leader->vote_after == consensus::VoteAfter::all)

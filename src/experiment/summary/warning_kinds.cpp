@@ -61,7 +61,6 @@ constexpr WarningKind kWarningKinds[] = {
     {"late_in_tree", "warning", NoteUse::one_warning, Remedies::by_scale},
     {"late_ratings"},
     {"late_sums", "warning", NoteUse::warning, Remedies::by_scale},
-    {"latest_updates_rated"},
     {"leader_link"},
     {"leader_link_cost"},
     {"lone_quorum"},

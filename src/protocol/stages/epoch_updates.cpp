@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/stages/epoch_updates.hpp"
 
-#include "stakemine/core/running_sum.hpp"
 #include "stakemine/incentive/gradient_similarity.hpp"
 
 #include <algorithm>
@@ -17,15 +16,6 @@ constexpr std::span<const double> kNoUpdate{};
 bool somebody_evaluates_by(const ValidatorPopulation& validators, EvaluationMethod method) {
   return std::ranges::any_of(validators.groups, [&](const ValidatorGroup& group) {
     return group.rater->evaluates() && group.evaluation == method;
-  });
-}
-
-// Whether some validator rates only each miner's latest update, although an epoch has several rounds.
-bool leaves_out_earlier_work(const ProtocolSetup& setup) {
-  const consensus::RatingOptions options = *setup.consensus->ratings();
-  if (options.rounds_per_epoch <= 1 || options.rated_work != consensus::RatedWork::latest) return false;
-  return std::ranges::any_of(setup.validators->groups, [](const ValidatorGroup& group) {
-    return group.count > 0 && group.rater->evaluates() && !group.rater->keeps_skills();
   });
 }
 
@@ -73,8 +63,7 @@ EpochUpdates::EpochUpdates(const RunParts& parts)
       needs_samples_(somebody_evaluates_by(*parts.setup.validators, EvaluationMethod::recomputation)),
       needs_similarity_(somebody_evaluates_by(*parts.setup.validators, EvaluationMethod::similarity)),
       needs_values_(somebody_evaluates_by(*parts.setup.validators, EvaluationMethod::loss_improvement)),
-      index_of_miner_(parts.population.size()),
-      surpluses_(leaves_out_earlier_work(parts.setup) ? parts.population.size() : 0) {}
+      index_of_miner_(parts.population.size()) {}
 
 double EpochUpdates::samples_of(const WorkPlan& plan, std::size_t update) const {
   return plan.merged_samples.empty() ? parts_.workload.samples(plan.shards[update]) : plan.merged_samples[update];
@@ -143,38 +132,6 @@ void EpochUpdates::add(const RoundState& round) {
 
   const bool ends_epoch = round.number % parts_.setup.consensus->ratings()->rounds_per_epoch == 0;
   if (ends_epoch) sort_by_miner();
-}
-
-void EpochUpdates::end_epoch() {
-  const std::vector<EpochUpdate> updates = std::exchange(latest_, {});
-  if (surpluses_.empty()) return;  // The ratings leave out no earlier work, so none are moved.
-
-  // Rate an update by its correct samples if a validator recomputes updates. Otherwise rate all updates alike.
-  const auto rating = [this](const EpochUpdate& update) { return needs_samples_ ? update.correct_samples : 1.0; };
-  constexpr EvaluationMethod kAnyOtherMethod = EvaluationMethod::similarity;  // epoch_factor() treats them all alike.
-  const auto method = needs_samples_ ? EvaluationMethod::recomputation : kAnyOtherMethod;
-
-  // Add up the ratings in two ways: for the latest updates alone, and for all work of the epoch.
-  RunningSum total_of_latest;
-  RunningSum total_of_epoch;
-  for (const EpochUpdate& update : updates) {
-    total_of_latest.add(rating(update));
-    total_of_epoch.add(rating(update) * update.epoch_factor(method));
-  }
-  if (total_of_latest.value() == 0) return;
-
-  // A miner's surplus is its share of `total_of_latest`, minus its share of `total_of_epoch`.
-  for (const EpochUpdate& update : updates) {
-    const double latest_share_per_rating = 1 / total_of_latest.value();
-    const double epoch_share_per_rating = update.epoch_factor(method) / total_of_epoch.value();
-    surpluses_[update.miner] += rating(update) * (latest_share_per_rating - epoch_share_per_rating);
-  }
-}
-
-double EpochUpdates::moved_ratings() const {
-  RunningSum moved;
-  for (const double surplus : surpluses_) moved.add(std::max(0.0, surplus));
-  return moved.value();
 }
 
 }  // namespace stakemine::protocol

@@ -58,12 +58,8 @@ class EpochUpdates {
   void add(const RoundState& round);
   /// One for each miner that has delivered an update in this epoch. After its last round, they ascend by miner.
   [[nodiscard]] std::span<const EpochUpdate> latest() const { return latest_; }
-  /// Forgets the epoch's updates, and adds the epoch to moved_ratings().
-  void end_epoch();
-  /// The share of an epoch's ratings that other miners would have got with RatedWork::epoch, summed over the epochs. A
-  /// miner's gains and losses offset each other.
-  [[nodiscard]] double moved_ratings() const;
-  void serialize(Archive& archive) { archive(latest_, surpluses_, index_of_miner_); }
+  void end_epoch() { latest_.clear(); }
+  void serialize(Archive& archive) { archive(latest_, index_of_miner_); }
 
  private:
   /// Returns what the validators need to know about this update of the round's rated plan.
@@ -81,9 +77,6 @@ class EpochUpdates {
   bool needs_values_;      // Some validator evaluates by loss_improvement.
   std::vector<EpochUpdate> latest_;
   std::vector<std::uint32_t> index_of_miner_;  // [miners] in `latest_`; only valid if that update is the miner's
-  // [miners] The shares of the ratings that each has won because only its latest update is rated, summed over the
-  // epochs. It is empty if no earlier work is left out.
-  std::vector<double> surpluses_;
 };
 
 }  // namespace stakemine::protocol

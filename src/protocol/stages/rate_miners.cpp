@@ -403,7 +403,6 @@ void RateMiners::serialize(Archive& archive) {
 
 void RateMiners::report(const RoundState&, RunOutcome& outcome) const {
   outcome.validator_totals = totals_;
-  outcome.validator_totals.moved_ratings = epoch_.moved_ratings();
 }
 
 }  // namespace stakemine::protocol

@@ -1,0 +1,31 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Validators rate all work, in the time of the config, and a described attack or record is no cause for a warning."""
+
+import json
+import sys
+import unittest
+from pathlib import Path
+
+from whole_run import WholeRun
+
+PROGRAM = sys.argv.pop(1)
+CONFIGS = Path(__file__).resolve().parents[2] / "configs"
+RATED = {"validators": [{"count": 3}], "incentives": {"reward": "consensus"}}
+
+
+def warnings_of(run):
+    return [finding["kind"] for finding in json.loads(run.findings) if finding["rank"] == "warning"]
+
+
+class Ratings(unittest.TestCase):
+    def test_a_long_epoch_pays_for_all_work(self):
+        # Each small miner gets a shard in one round of ten.
+        miners = [{"count": 2, "stake": 45}, {"count": 20, "stake": 0.5}]
+        config = {"rounds": 100, "task": {"type": "synthetic", "shards": 20}, "miners": miners}
+        run = WholeRun(PROGRAM, config | RATED | {"consensus": {"type": "yuma", "rounds_per_epoch": 20}})
+        pay, work = run.column("miners", "reward"), run.column("miners", "shards")
+        self.assertAlmostEqual(sum(pay[2:]) / sum(pay), sum(work[2:]) / sum(work), places=5)
+
+
+if __name__ == "__main__":
+    unittest.main()
