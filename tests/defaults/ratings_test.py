@@ -26,6 +26,20 @@ class Ratings(unittest.TestCase):
         pay, work = run.column("miners", "reward"), run.column("miners", "shards")
         self.assertAlmostEqual(sum(pay[2:]) / sum(pay), sum(work[2:]) / sum(work), places=5)
 
+    def test_the_rating_deadline_follows_the_pace_of_the_wall_clock(self):
+        # The late ratings need 0.2 real seconds. The deadline has 0.05, and would have 5 if it were not scaled.
+        config = {
+            "rounds": 2,
+            "task": {"type": "synthetic", "shards": 4},
+            "miners": [{"count": 4}],
+            "validators": [{"count": 2, "behavior": {"type": "late", "delay": "20 s"}}, {"count": 1}],
+            "consensus": {"type": "yuma", "rating_deadline": "5 s"},
+            "incentives": {"reward": "consensus"},
+            "runtime": {"clock": "wall", "delay_scale": 0.01},
+        }
+        late = WholeRun(PROGRAM, config).summary["consensus"]["groups"][0]
+        self.assertEqual(late["ratings_arrived"], 0)
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -264,18 +264,6 @@ class StressVerdicts(unittest.TestCase):
         self.assertRegex(text, "The time ran out.*Nothing was checked")
         self.assertEqual(self.summary("out")["unchecked"], ["the network on real threads"])
 
-    def test_an_unscaled_rating_deadline_gets_a_warning(self):
-        # The slow validator needs 2 s of the config, which are 20 ms.
-        network = self.network(
-            rounds=1,
-            validators=[{"count": 3}, {"latency": 1}],
-            consensus={"type": "yuma", "rating_deadline": 0.5},
-            incentives={"reward": "consensus"},
-            runtime={"clock": "wall", "delay_scale": 0.01},
-        )
-        self.assertIn("scale_rating_deadline", self.said("run", network))
-        self.assertNotIn("counts real", self.said("run", network, "--set", "/runtime/scale_rating_deadline=true"))
-
 
 if __name__ == "__main__":
     unittest.main()

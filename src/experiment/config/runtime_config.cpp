@@ -45,9 +45,7 @@ const config::ObjectDescription& RuntimeConfig::description() {
                  "Wall clock only: the real seconds for each second of a miner's link and computing, and of deadlines "
                  "and outages. The hub's link has no effect. 0: no delays; deadlines and outages are real seconds. It "
                  "also multiplies message_time, and the delays that faults add.",
-                 {.range = config::between(0, 1e6)})
-          .field("scale_rating_deadline", &RuntimeConfig::scale_rating_deadline,
-                 "Wall clock only: whether delay_scale also applies to rating_deadline. Default: it does not.");
+                 {.range = config::between(0, 1e6)});
   return described;
 }
 

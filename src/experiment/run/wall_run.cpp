@@ -44,12 +44,10 @@ std::optional<protocol::RealTime> real_time_of(const ExperimentConfig& config, c
   const bool is_paced = own_pace > 0 || config.runtime.delay_scale > 0;
   const bool is_watched = options.history != nullptr || (recording != nullptr && recording->has_timing);
   if (!is_paced && !is_watched && !timing_decides(config)) return std::nullopt;
-  return protocol::RealTime{
-      .pace = is_paced ? real_time_factor(config, own_pace) : 0,
-      .paces_rating_deadline = own_pace > 0 || config.runtime.scale_rating_deadline.value_or(false),
-      .tallies = &tallies,
-      .runner = engine::block_runner(config.runtime.threads),
-      .stop = stop};
+  return protocol::RealTime{.pace = is_paced ? real_time_factor(config, own_pace) : 0,
+                            .tallies = &tallies,
+                            .runner = engine::block_runner(config.runtime.threads),
+                            .stop = stop};
 }
 
 engine::RunReport run_under_wall_clock(protocol::ProtocolRun& run, const protocol::ProtocolSetup& setup,
@@ -107,13 +105,6 @@ void add_wall_warnings(const ExperimentConfig& config, std::uint64_t waits_for_t
             fmt::format("miners missed a time limit while they waited for a thread, which those of a real "
                         "network do not: {} miners share {} thread{}; raise /runtime/threads, or use the virtual clock",
                         config.miner_count(), threads, threads == 1 ? "" : "s")));
-  const double scale = config.runtime.delay_scale;
-  if (!config.consensus || scale == 0 || scale == 1 || config.runtime.scale_rating_deadline) return;
-  if (const auto consensus = config.consensus.make(); consensus->ratings() && consensus->ratings()->deadline)
-    add_warning(
-        run.warnings, "unscaled_deadline",
-        "/consensus/rating_deadline counts real seconds, while all other time limits follow delay_scale; to scale it "
-        "too, set /runtime/scale_rating_deadline to true");
 }
 
 std::string explain_standstill(const engine::RunReport& report, Clock clock) {

@@ -165,14 +165,6 @@ engine::Sent LiveRun::send(engine::ActorId /*target*/, std::uint32_t /*kind*/, c
 
 // Runs the round's request as a conversation on the post, and passes the responses to the coordinator at its end.
 void LiveRun::scatter(const engine::ScatterRequest& /*request*/) {
-  Request& request = round_.request;
-  const RealTime& time = *parts_.setup.real_time;
-  // Convert the deadline of a rating to the seconds of the config, if it is given in real seconds.
-  const bool asks_for_ratings = (request.tag & kStageTag) == kRatingTag;
-  const bool is_in_real_seconds = asks_for_ratings && !time.paces_rating_deadline;
-  if (request.timeout && is_in_real_seconds)
-    request.timeout = duration_from_seconds(seconds(*request.timeout) / time.factor());
-
   RequestConversation& conversation = *round_.single_messages;
   const auto on_end = [this, &conversation] {
     conversation.take(post_.take_traffic());

@@ -15,11 +15,10 @@ struct RealTime {
   /// Real seconds for each second of the config. 0: links and computing take only the time that they really take,
   /// and time limits and outages are real seconds.
   double pace = 0;
-  bool paces_rating_deadline = false;  ///< false: `rating_deadline` is in real seconds, whatever the pace
-  RequestFaults* tallies = nullptr;    ///< receives the faults of messages
-  BlockRunner runner{};                ///< for the coordinator's own work
-  std::stop_token stop{};              ///< abandons the computations that run
-  QueueTimes* queue_times = nullptr;   ///< receives the delays by `message_time`; may be null
+  RequestFaults* tallies = nullptr;   ///< receives the faults of messages
+  BlockRunner runner{};               ///< for the coordinator's own work
+  std::stop_token stop{};             ///< abandons the computations that run
+  QueueTimes* queue_times = nullptr;  ///< receives the delays by `message_time`; may be null
   /// Counts the computations that were given up after they had spent much of their time waiting for a thread; may be
   /// null.
   std::uint64_t* waits_for_threads = nullptr;
