@@ -40,6 +40,20 @@ class Ratings(unittest.TestCase):
         late = WholeRun(PROGRAM, config).summary["consensus"]["groups"][0]
         self.assertEqual(late["ratings_arrived"], 0)
 
+    def test_infinities_are_rejected_and_slashed_also_if_updates_have_no_numbers(self):
+        for mode in ("synchronous", "asynchronous"):
+            config = {
+                "rounds": 20,
+                "task": {"type": "synthetic", "shards": 10},
+                "miners": [{"count": 8}, {"count": 2, "behavior": "infinite"}],
+                "protocol": {"mode": mode},
+                "incentives": {"slashing": {"invalid_result": 0.01}},
+            }
+            run = WholeRun(PROGRAM, config)
+            self.assertEqual(run.column("miners", "reward")[8:], [0, 0], mode)
+            self.assertEqual([slashed > 0 for slashed in run.column("miners", "slashed")], 8 * [False] + 2 * [True])
+            self.assertEqual(run.summary["useful_shards"], run.summary["outcomes"]["counted"], mode)
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -173,7 +173,6 @@ PLANTED = FEW_PLANTED | {
     # These warnings are about attacks, aggregation and verification.
     "are not finite": LEARNING | miners(behavior="infinite"),
     "no harmful update": LEARNING | miners(behavior="sign_flip", speed=1) | protocol(deadline=1),
-    "miners pass and are paid": PLAIN | miners(behavior="infinite"),
     "its attack is not tested": PLAIN | miners(behavior="free_rider", stake=0),
     ("less than any update", "takes only one"): LEARNING | aggregation(type="multi_krum", select=2, byzantine_weight=1),
     "spoil its bucket": LEARNING

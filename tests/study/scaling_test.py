@@ -451,10 +451,6 @@ class UsefulWork(Case):
         axes = [{"pointer": "/consensus/leader/check", "values": [0, 1]}]
         self.assertIn("a forged aggregate [`check = 0`", self.sweep(network, axes, metrics=["useful_rate"]))
 
-    def test_infinities_without_numbers_get_a_warning(self):
-        warnings = self.plain(JOB | {"miners": [{"count": 3}, {"behavior": "infinite"}]})["warnings"]
-        self.assertIn('those of "infinite" miners pass and are paid', " ".join(warnings))
-
     def test_dispatch_gets_no_blame_for_rounding(self):
         network = JOB | {"rounds": 1, "task": JOB["task"] | {"shards": 16}, "miners": [{"count": 64}]}
         self.plain(network | {"protocol": {"dispatch": {}}})

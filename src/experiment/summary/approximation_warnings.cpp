@@ -117,17 +117,6 @@ std::string last_round_without_scores(const NetworkRun& run, const protocol::Wor
          "resume it, or look for earlier scores in rounds.csv";
 }
 
-std::string unseen_infinities(const Network& network, const NetworkRun& run, const protocol::Workload& workload) {
-  const auto sends_infinities = [](const protocol::PopulationGroup& group) {
-    return group.count > 0 && !group.forgery.is_valid;
-  };
-  if (workload.update_size() > 0 || run.outcomes[protocol::WorkOutcome::rejected] > 0 ||
-      std::ranges::none_of(network.population.groups, sends_infinities))
-    return {};
-  return R"(the updates of this task have no numbers, so those of "infinite" miners pass and are paid, although a )"
-         R"(real coordinator would reject them; use the task "learning", or /protocol/verification)";
-}
-
 }  // namespace
 
 void add_approximation_warnings(const Network& network, const NetworkRun& run, const protocol::Workload& workload,
@@ -138,7 +127,6 @@ void add_approximation_warnings(const Network& network, const NetworkRun& run, c
   add_validator_warnings(network, run, warnings);
   add_warning(warnings, "tied_permit", tie_at_last_permit(network));
   add_warning(warnings, "last_round_unscored", last_round_without_scores(run, workload));
-  add_warning(warnings, "unseen_infinities", unseen_infinities(network, run, workload));
   add_round_warnings(network, run, warnings);
 }
 

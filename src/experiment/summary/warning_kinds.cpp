@@ -99,7 +99,6 @@ constexpr WarningKind kWarningKinds[] = {
     {"unclipped_attackers"},
     {"uneven_aggregators", "warning", NoteUse::warning, Remedies::by_scale},
     {"unfinished_miners"},
-    {"unseen_infinities"},
     {"untimed_messages"},
     {"unused_budget"},
     {"unusual_outages"},

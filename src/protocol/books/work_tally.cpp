@@ -39,9 +39,12 @@ void WorkTally::count_accepted(const RoundState& round) {
   const Population& population = miners_.population;
   const Workload& workload = miners_.workload;
   UsefulTally& useful = book_.useful();
-  const bool may_be_rejected = workload.update_size() > 0;  // The aggregation examines only updates with values.
+  const bool has_values = workload.update_size() > 0;  // Without values, the behaviours decide what is rejected.
   const auto is_finite = [](double number) { return std::isfinite(number); };
   const auto is_invalid = [&](std::size_t update) {
+    const MinerIndex miner = round.plan.miner[update];
+    if (!has_values)
+      return !round.is_paused_attacker(miner) && !population.groups[population.group[miner]].forgery.is_valid;
     return round.updates.is_stored() && !std::ranges::all_of(round.updates.row(update), is_finite);
   };
   // `is_honest` is the same for all miners of a group, so look it up only when the group changes.
@@ -65,7 +68,7 @@ void WorkTally::count_accepted(const RoundState& round) {
     const bool saves_work = share != 1;
     const bool is_forged = !is_honest && !saves_work && !round.is_paused_attacker(miner);
     if (is_forged) continue;
-    if (may_be_rejected) {
+    if (has_values) {
       useful.add_unless_rejected(miner, done);
     } else {
       useful.add(done);

@@ -15,6 +15,15 @@ namespace {
 const MetricId kAttackLetThrough{"attack_let_through"}, kAttackRejected{"attack_rejected"},
     kAttackerWeightShare{"attacker_weight_share"}, kHonestRejected{"honest_rejected"}, kRejected{"rejected"};
 
+void record_rejected(RoundState& round) {
+  MetricRow& metrics = round.record.metrics;
+  for (const std::size_t update : round.aggregate.rejected) {
+    round.offences.push_back({.kind = RoundOffence::Kind::invalid_update, .holder = round.plan.miner[update]});
+    metrics.add(kLostShards, round.plan.shards[update].count);
+  }
+  metrics.set(kRejected, round.aggregate.rejected.size());
+}
+
 }  // namespace
 
 std::optional<Request> AggregateUpdates::begin(RoundState& round, engine::Context& context) {
@@ -22,7 +31,10 @@ std::optional<Request> AggregateUpdates::begin(RoundState& round, engine::Contex
   merge_and_weight(round);
   const std::vector<bool> is_attack = find_attacks(round);
   round.aggregate = {};
-  if (parts_.workload.update_size() == 0) return std::nullopt;
+  if (parts_.workload.update_size() == 0) {
+    reject_by_behavior(round, is_attack);
+    return std::nullopt;
+  }
   round.record.metrics.set(kUpdated, 0);
   if (round.plan.size() == 0) {
     round.last_refusal = round.why_no_update.empty() ? round.refusal : round.why_no_update;
@@ -73,13 +85,18 @@ void AggregateUpdates::aggregate(RoundState& round, const std::vector<bool>& is_
     metrics.set(kHonestRejected, measure.honest_rejected);
     metrics.set(kAttackLetThrough, measure.let_through);
   }
-  for (const std::size_t update : round.aggregate.rejected) {
-    round.offences.push_back({.kind = RoundOffence::Kind::invalid_update, .holder = round.plan.miner[update]});
-    metrics.add(kLostShards, round.plan.shards[update].count);
-  }
-  metrics.set(kRejected, round.aggregate.rejected.size());
+  record_rejected(round);
   metrics.set(kUpdated, !round.aggregate.refused());
   if (round.aggregate.refused()) round.last_refusal = round.aggregate.refusal;  // The model does not change.
+}
+
+void AggregateUpdates::reject_by_behavior(RoundState& round, const std::vector<bool>& is_attack) const {
+  const Population& population = parts_.population;
+  for (std::size_t update = 0; update < is_attack.size(); ++update) {
+    const PopulationGroup& group = population.groups[population.group[round.plan.miner[update]]];
+    if (is_attack[update] && !group.forgery.is_valid) round.aggregate.rejected.push_back(update);
+  }
+  if (!round.aggregate.rejected.empty()) record_rejected(round);
 }
 
 void AggregateUpdates::count_weights(const WorkPlan& plan) {

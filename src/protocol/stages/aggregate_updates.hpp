@@ -37,6 +37,8 @@ class AggregateUpdates final : public RoundStage {
   /// Returns for each update whether it is an attack; empty if none is. Also records the attackers' share of the
   /// weight.
   [[nodiscard]] std::vector<bool> find_attacks(RoundState& round) const;
+  /// For updates without numbers: rejects those of the miners that would send infinities.
+  void reject_by_behavior(RoundState& round, const std::vector<bool>& is_attack) const;
   void count_weights(const WorkPlan& plan);
   void aggregate(RoundState& round, const std::vector<bool>& is_attack, const BlockRunner& runner);
 
