@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """Validators rate all work, in the time of the config, and a described attack or record is no cause for a warning."""
 
-import json
+import subprocess
 import sys
+import tempfile
 import unittest
 from pathlib import Path
 
@@ -11,10 +12,6 @@ from whole_run import WholeRun
 PROGRAM = sys.argv.pop(1)
 CONFIGS = Path(__file__).resolve().parents[2] / "configs"
 RATED = {"validators": [{"count": 3}], "incentives": {"reward": "consensus"}}
-
-
-def warnings_of(run):
-    return [finding["kind"] for finding in json.loads(run.findings) if finding["rank"] == "warning"]
 
 
 class Ratings(unittest.TestCase):
@@ -53,6 +50,14 @@ class Ratings(unittest.TestCase):
             self.assertEqual(run.column("miners", "reward")[8:], [0, 0], mode)
             self.assertEqual([slashed > 0 for slashed in run.column("miners", "slashed")], 8 * [False] + 2 * [True])
             self.assertEqual(run.summary["useful_shards"], run.summary["outcomes"]["counted"], mode)
+
+    def test_healthy_shipped_configs_get_no_warning(self):
+        for name, figure in (("leaders", "committed forgeries"), ("networks/bittensor", "unpaid miners")):
+            with tempfile.TemporaryDirectory() as out:
+                words = [PROGRAM, "run", CONFIGS / f"{name}.json", "--out", out]
+                printed = subprocess.run(words, capture_output=True, text=True, check=True).stdout
+            self.assertIn(figure, printed)
+            self.assertNotIn("warning", printed)
 
 
 if __name__ == "__main__":

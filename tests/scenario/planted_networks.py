@@ -76,7 +76,6 @@ FILES = {
     "far.csv": table("x,site,far", lambda i: (30 + i / 9, 0, i / 7) if i < 12 else (i / 600, 1 + i % 5, i / 600)),
     "stakes.csv": table("stake", lambda i: [i + 1], 7),
     "trace.csv": "node,down_from,down_until\n0,9000,9001\n",
-    "weights.csv": "validator,miner,weight\n0,0,1\n1,0,1\n2,0,1\n",
     "hosts.gml": 'graph [ node [ id 0 host_bandwidth_up "1 Gbit" ] node [ id 1 ] edge [ source 0 target 1 ] ]',
 }
 EARLIER_RUNS = {"public": LEARNING, "private": LEARNING | privacy()}
@@ -91,7 +90,7 @@ LINK = {"latency": "1 ms", "bandwidth": 1e9, "upload": 1e9, "download": 1e9}
 FEW_PLANTED = {
     "lost work": PLAIN | miners(3, name="far", latency="5 s") | protocol(deadline="4 s"),
     "success of the attack": LEARNING | miners(behavior={"type": "backdoor", "features": [0], "value": 4}),
-    ("committed forgeries", "committed a forged aggregate"): LEARNING | FORGERS,
+    "committed forgeries": LEARNING | FORGERS,
     "attackers' pay": PLAIN | miners(behavior="free_rider"),
     "no rule is safe": LEARNING | miners(4, behavior="sign_flip"),
     "miners delivered no work": PLAIN | protocol(deadline="0.1 s"),
@@ -273,7 +272,6 @@ PLANTED = FEW_PLANTED | {
     "no validator has any": PLAIN | yuma() | validators(stake=0),
     "did not arrive in time": PLAIN | yuma(rating_deadline=1) | validators(evaluation_time=9),
     "favour other miners": PLAIN | miners() | yuma() | validators(behavior={"type": "favour", "group": "odd"}),
-    "gives recorded weights": PLAIN | yuma() | validators(behavior={"type": "recorded", "path": "weights.csv"}),
     "miners that rank well": LEARNING
     | {"rounds": 1}
     | yuma()

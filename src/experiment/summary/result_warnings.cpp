@@ -54,7 +54,9 @@ class ResultWarnings {
   }
 
   void check_updates() {
-    if (summary_.rounds_without_update < summary_.rounds)
+    // A rejected forgery is the result of an attack that the config describes, and the table counts it.
+    const std::uint64_t rejected_forgeries = summary_.quorum ? summary_.quorum->forgeries_rejected : 0;
+    if (summary_.rounds_without_update > rejected_forgeries && summary_.rounds_without_update < summary_.rounds)
       warn_of_rounds(
           "no_update", summary_.rounds_without_update,
           fmt::format("the {} did not change{}{}", summary_.own_work ? "state" : "model",

@@ -32,9 +32,6 @@ std::string why_unpaid(const ConsensusReport& consensus) {
       index < groups.size())
     return fmt::format(": validators with {} favour other miners; see /validators/{}/behavior",
                        consensus.kappa > 0.5 ? "more stake than /consensus/kappa leaves" : "most of the stake", index);
-  if (const std::size_t index = first_with([](const Group& group) { return group.behavior == "recorded"; });
-      index < groups.size())
-    return fmt::format(": /validators/{} gives recorded weights, whatever the work", index);
   if (const std::size_t index = first_with([](const Group& group) { return group.behavior == "ranking"; });
       index < groups.size())
     return fmt::format(": /validators/{} rates only miners that rank well over several epochs", index);
@@ -48,11 +45,19 @@ std::string why_unpaid(const ConsensusReport& consensus) {
   return "; the cause is unknown";
 }
 
+// Recorded weights are an input: they say who is paid, whatever the work.
+bool follows_recorded_weights(const ConsensusReport& consensus) {
+  double stake = 0;
+  for (const ValidatorGroupReport& group : consensus.groups)
+    if (group.behavior == "recorded" && group.ratings_arrived >= 0.5) stake += group.stake_share;
+  return stake > 1 - consensus.kappa.value_or(0.5);
+}
+
 }  // namespace
 
 std::string unpaid_miners_warning(const Summary& summary, const MinerTable& miners) {
   const std::uint64_t unpaid = summary.consensus->unpaid_honest_miners, honest = summary.consensus->honest_miners;
-  if (kUnpaidOneIn * unpaid <= honest) return {};
+  if (kUnpaidOneIn * unpaid <= honest || follows_recorded_weights(*summary.consensus)) return {};
   std::string fact = fmt::format("{} of {} honest miners got nothing from the consensus", unpaid, honest);
   // Validators are not the cause if the unpaid miners gave them nothing to rate.
   std::uint64_t absent = 0;

@@ -192,6 +192,8 @@ Findings findings_of(const experiment::RunResult& result, const std::string& rea
   Findings findings{fmt::format("{}, seed {}{}", plural(summary.miners, "miner"), summary.seed,
                                 summary.clock == "wall" ? ", in real time" : "")};
   study::TrialRecord record = record_of(result);
+  // The table of a run counts these forgeries. Only a study warns of them, because they may spoil its answer.
+  std::erase_if(record.notes, [](const experiment::RunNote& note) { return note.kind == "forging_leader"; });
   const RowRuns row{"", {&record}};
   // The warning of a run that has failed is its verdict.
   std::erase_if(record.notes, [](const experiment::RunNote& note) { return note.kind == "unusable_run"; });
