@@ -25,6 +25,7 @@ stakemine_test(NAME source_rules_test
 
 if(NOT STAKEMINE_SANITIZE)
   add_test(NAME TestSummary COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_summary_test.py)
+  add_test(NAME Printed COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/printed_test.py)
 endif()
 
 # A package with sanitizers or coverage could be used only by a program with the same instrumentation.

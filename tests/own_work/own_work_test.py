@@ -14,6 +14,10 @@ import unittest
 from pathlib import Path
 from typing import Any
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from printed import words_of
+
 BUILD = Path(sys.argv.pop(1)).absolute()
 DOCS = Path(__file__).resolve().parents[2] / "docs"
 PLAIN = BUILD / "tools/stakemine/stakemine"
@@ -66,7 +70,7 @@ class InFolder(unittest.TestCase):
             [*map(str, words)], cwd=self.folder, env=environment, capture_output=True, text=True, check=False
         )
         self.assertEqual(done.returncode, status, done.stdout + done.stderr)
-        return " ".join((done.stdout + done.stderr).split())
+        return words_of(done)
 
     def simulate(self, *words: object, program: Path = TRIAL, status: int = 0, mistake: str = "") -> str:
         return self.call(

@@ -91,25 +91,47 @@ HELD = {"type": "learning", "data": DATA, "placement": "iid"}
 RATED = {"validators": [{"count": 2}], "incentives": {"reward": "consensus"}}
 PLAIN = {
     "star": JOB,
-    "window": {**JOB, "task": {**JOB["task"], "result_size": "20 MB"}, "network": {"link": {"bandwidth": 1e10}, "tcp": {}}},
+    "window": {
+        **JOB,
+        "task": {**JOB["task"], "result_size": "20 MB"},
+        "network": {"link": {"bandwidth": 1e10}, "tcp": {}},
+    },
     "regions": {
         **JOB,
-        "network": {"type": "regions", "latency": "1 ms", "bandwidth": "1 Gbit/s", "regions": [{"name": "a", "count": 6}]},
+        "network": {
+            "type": "regions",
+            "latency": "1 ms",
+            "bandwidth": "1 Gbit/s",
+            "regions": [{"name": "a", "count": 6}],
+        },
     },
     "tree": {**JOB, "network": {"hub": {"bandwidth": "10 Mbit/s"}}, "exchange": {"type": "tree", "aggregators": 2}},
     "audit": {**JOB, "protocol": {"verification": {"type": "audit", "probability": 0.5}}},
     "leader": {**JOB, "validators": [{"count": 4}], "consensus": {"type": "quorum", "leader": {}}},
     "churn": {**JOB, "faults": {"churn": [{"type": "exponential", "up": 10, "down": 10}]}, "protocol": {"deadline": 9}},
-    "leave": {**JOB, "miners": [{"count": 5}, {"name": "gone"}], "faults": GONE, "protocol": {"deadline": 9, "reassign": 1}},
+    "leave": {
+        **JOB,
+        "miners": [{"count": 5}, {"name": "gone"}],
+        "faults": GONE,
+        "protocol": {"deadline": 9, "reassign": 1},
+    },
     "cores": {**JOB, "miners": [{"count": 2, "cores": 4}], "protocol": {"dispatch": {"queue": "shared"}}},
     "time": {**JOB, "task": {**JOB["task"], "shard_time": "30 s"}, "miners": [{"count": 6, "speed": "50 Gflop/s"}]},
     "table": {**JOB, "miners": [{"table": {"path": "owners.csv"}}]},
-    "epoch": {**JOB, **RATED, "task": {**JOB["task"], "shards": 4}, "consensus": {"type": "yuma", "rounds_per_epoch": 2}},
+    "epoch": {
+        **JOB,
+        **RATED,
+        "task": {**JOB["task"], "shards": 4},
+        "consensus": {"type": "yuma", "rounds_per_epoch": 2},
+    },
     "buffer": {**JOB, "task": HELD, "protocol": {"mode": "asynchronous"}, "aggregation": "coordinate_median"},
     "trimmed": {**JOB, "task": HELD, "aggregation": {"type": "trimmed_mean", "fraction": 0.1}},
     "clients": {
         **JOB,
-        "task": {**HELD, "training": {"type": "federated_averaging", "clients_per_round": 3, "client_sampling": "stake"}},
+        "task": {
+            **HELD,
+            "training": {"type": "federated_averaging", "clients_per_round": 3, "client_sampling": "stake"},
+        },
         "miners": NETWORK["miners"],
     },
 }

@@ -11,6 +11,10 @@ from pathlib import Path
 
 from stored_run import run_tables
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from printed import words_of
+
 PROGRAM = sys.argv.pop(1)
 # A shard takes 1 s, and a message 1 ns.
 TASK = {"type": "synthetic", "shard_work": "1 Gflop", "shard_size": 0, "result_size": 0}
@@ -54,7 +58,7 @@ def said(command: str, *flags: str, status: int = 0, **fields) -> str:
         ended = subprocess.run(words, capture_output=True, text=True, check=False)
     if ended.returncode != status:
         raise RuntimeError(f"status {ended.returncode}: {ended.stderr}")
-    return " ".join((ended.stdout + ended.stderr).split())
+    return words_of(ended)
 
 
 class MessageTime(unittest.TestCase):
@@ -250,7 +254,9 @@ class Studies(unittest.TestCase):
 
     def test_scale_advises_stealing_with_its_price(self) -> None:
         miners = [{"slowdown": {"type": "share_of_rounds", "share": 0.2, "factor": 5}}]
-        text = said("scale", "--nodes", "20", "--repetitions=1", "--verbose", miners=miners, task=TASK | {"shards": 400})
+        text = said(
+            "scale", "--nodes", "20", "--repetitions=1", "--verbose", miners=miners, task=TASK | {"shards": 400}
+        )
         self.assertRegex(text, "Bottleneck.* chunks of .*--set /protocol/dispatch/chunk=")
         self.assertRegex(text, r"not by stake .* 0 % → 1\d")
 

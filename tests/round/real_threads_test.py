@@ -13,6 +13,10 @@ from pathlib import Path
 from small_training import BASE, TASK, VOTES, asynchronous, column
 from stored_run import read_table, run_tables
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from printed import words_of
+
 PROGRAM = str(Path(sys.argv.pop(1)).resolve())
 FAULTS = {"loss": {"rate": 0.1}, "duplicates": {"rate": 0.3}}
 
@@ -30,7 +34,7 @@ def said(*words, status=0):
     with tempfile.TemporaryDirectory() as scratch:
         ended = subprocess.run([PROGRAM, *words], capture_output=True, text=True, check=False, cwd=scratch)
     assert ended.returncode == status, ended.stdout + ended.stderr
-    return " ".join((ended.stdout + ended.stderr).split())
+    return words_of(ended)
 
 
 def on_threads(config, delay_scale):

@@ -14,6 +14,10 @@ from pathlib import Path
 from drawn_order import draws_for_ranges
 from stored_run import read_table, run_tables
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from printed import words_of
+
 PROGRAM = str(Path(sys.argv.pop(1)).absolute())
 # With this seed, the first of two miners gets the second half of the shards in round 1.
 BASE = {"seed": 1, "rounds": 1, "network": {"link": {"latency": 0}}, "miners": [{"count": 2}]}
@@ -67,7 +71,7 @@ class Command:
             self.files = {
                 path.name: path.read_text() for path in folder.glob("*.*") if path.suffix in (".json", ".csv")
             }
-        self.status, self.said = ended.returncode, " ".join((ended.stdout + ended.stderr).split())
+        self.status, self.said = ended.returncode, words_of(ended)
 
     @property
     def summary(self) -> dict:
@@ -272,7 +276,9 @@ class Answers(unittest.TestCase):
         self.assertIn("Bottleneck at 64 nodes: unequal shards (7.8×", said)  # Equal ones take 40 s / 31.
 
     def test_scale_bounds_the_gain_of_sizes_that_it_has_not_tried(self):
-        self.assertRegex(self.scale(job(1, 1, 1, 1, 8), "1,2"), "longest shard 8 s .*Fastest of these sizes: 2 nodes, 10 s")
+        self.assertRegex(
+            self.scale(job(1, 1, 1, 1, 8), "1,2"), "longest shard 8 s .*Fastest of these sizes: 2 nodes, 10 s"
+        )
 
 
 class EndOfTime(unittest.TestCase):

@@ -12,6 +12,10 @@ import tempfile
 import unittest
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from printed import words_of
+
 PROGRAM = str(Path(sys.argv.pop(1)).resolve())
 LOAD = ("stress/burst", "--nodes", "10", "--messages", "2000")
 NETWORK = {"seed": 1, "rounds": 3, "task": "synthetic", "miners": [{"count": 4}]}
@@ -26,7 +30,7 @@ class StressVerdicts(unittest.TestCase):
     def said(self, *words, status=0):
         ended = subprocess.run([PROGRAM, *words], capture_output=True, text=True, check=False, cwd=self.folder)
         self.assertEqual(ended.returncode, status, ended.stdout + ended.stderr)
-        return " ".join((ended.stdout + ended.stderr).split())
+        return words_of(ended)
 
     def summary(self, name):
         return json.loads((self.folder / name / "summary.json").read_text(encoding="utf-8"))

@@ -25,6 +25,7 @@ sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
 from few_cases import few_or_all  # noqa: E402
 from needs import needs, skip_without  # noqa: E402
 from planted_networks import EARLIER_RUNS, FEW_PLANTED, FILES, FORGERS, LEARNING, PLAIN, PLANTED, texts_of  # noqa: E402
+from printed import text_of  # noqa: E402
 
 FARM = {
     "seed": 1,
@@ -75,7 +76,7 @@ class Results(unittest.TestCase):
         words, env = [PROGRAM, *shlex.split(line)], os.environ | {"COLUMNS": columns}
         done = subprocess.run(words, cwd=self.folder, env=env, capture_output=True, encoding="utf-8", check=False)
         self.assertIn(done.returncode, (0, 1), done.stderr)
-        return done.stdout + done.stderr
+        return text_of(done)
 
     def parts(self, line, out="out"):
         """The parts of the result on the command's page. The terminal must have drawn the same ones."""

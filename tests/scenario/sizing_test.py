@@ -12,6 +12,10 @@ from pathlib import Path
 
 import finding_laws as laws
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from printed import words_of
+
 PRICES = {"server_hour": 2, "aggregator_hour": 0.5, "miner_hour": 0.01, "gigabit_hour": 0.1, "gigabyte": 3}
 HOMES = {
     "seed": 1,
@@ -51,7 +55,7 @@ class Case(unittest.TestCase):
         threads = [] if "--threads" in words or words[0] == "report" else ["--threads", "1"]
         done = subprocess.run([PROGRAM, *words, *threads], cwd=self.folder, capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, status, done.stderr)
-        return " ".join((done.stdout + done.stderr).split())
+        return words_of(done)
 
     def run_network(self, changes, file="network.json"):
         words = [word for key, value in changes.items() for word in ("--set", f"{key}={json.dumps(value)}")]

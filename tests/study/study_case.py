@@ -9,6 +9,10 @@ import tempfile
 import unittest
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from printed import words_of
+
 PROGRAM = str(Path(sys.argv.pop(1)).resolve())
 
 
@@ -22,7 +26,7 @@ class StudyCase(unittest.TestCase):
     def call(self, *words, status=0):
         done = subprocess.run([PROGRAM, *words], cwd=self.folder, capture_output=True, text=True, check=False)
         self.assertIn(done.returncode, (0, 1) if status is None else (status,), done.stdout + done.stderr)
-        return " ".join((done.stdout + done.stderr).split())
+        return words_of(done)
 
     def write(self, name, content):
         (self.folder / name).write_text(content if isinstance(content, str) else json.dumps(content))

@@ -2,10 +2,15 @@
 """The allocation is visible although it is a default, caps say what they do, and free groups are named."""
 
 import json
+import sys
 import unittest
 from pathlib import Path
 
 from table_files import TIMING, InFolder, column_of
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from printed import text_of
 
 NETWORK = {"rounds": 1, "task": {"type": "synthetic", "shards": 1000}, "miners": [{"stake": 1}, {"stake": 3}]}
 LEARNING = NETWORK | {"task": {"type": "learning", "data": "make_blobs"}}
@@ -21,7 +26,7 @@ class Defaults(InFolder):
         self.command("run", "a.json", "--out=a", "--force")
         self.command("run", "a.json", "--out=b", "--force", "--set", change)
         done = self.command(command, "a", "b", status=status)
-        return done.stdout + done.stderr
+        return text_of(done)
 
     def test_a_comparison_names_the_default(self):
         for config, change, name in (
