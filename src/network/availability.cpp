@@ -5,6 +5,7 @@
 #include "stakemine/core/random.hpp"
 
 #include "network/fault_strikes.hpp"
+#include "network/renewal.hpp"
 
 #include <algorithm>
 #include <array>
@@ -17,10 +18,8 @@
 namespace stakemine::network {
 namespace {
 
-constexpr unsigned kIndexBits = 32;  // of an outage within its period; the other bits are the number of the period
-
 /// The outages of another process. If it alternates between up and down forever, it starts again after 10,000 mean
-/// uptimes and downtimes, with a new random stream and everything up. So the outages at a late time can be found
+/// uptimes and downtimes, as at time 0 but with a new random stream. So the outages at a late time can be found
 /// without all earlier ones.
 class PeriodicOutages final : public OutageProcess {
  public:

@@ -5,6 +5,12 @@
 
 namespace stakemine::network {
 
+std::span<const std::pair<std::string_view, OutageStart>> enum_names(OutageStart) {
+  static constexpr std::pair<std::string_view, OutageStart> kNames[] = {{"steady_state", OutageStart::steady_state},
+                                                                        {"up", OutageStart::up}};
+  return kNames;
+}
+
 const config::Family<OutageProcess>& OutageProcess::family() {
   using config::member;
   static const config::Family<OutageProcess> all{

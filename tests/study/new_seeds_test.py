@@ -218,17 +218,6 @@ class Plans(Case):
         self.write("network.json", JOB)
         self.assertIn("use the command `scale`", self.call("plan", "network.json", "--least=round_s", status=2))
 
-    def test_a_short_run_with_weibull_churn_warns_of_its_start(self):
-        def warnings(rounds, **shape):
-            churn = [{"type": "weibull", "up": 80, "down": 0.1, "effect": "pause"} | shape]
-            self.write("network.json", STEADY | {"rounds": rounds, "faults": {"churn": churn}})
-            self.call("run", "network.json", "--out=run", "--force")
-            return " ".join(self.read("run/summary.json").get("warnings", []))
-
-        self.assertRegex(warnings(20), r"/faults/churn/0: .* about (1\.9|2\.\d) times as frequent")
-        self.assertIn("about 0.0 times as frequent", warnings(5, up_shape=10))
-        self.assertNotIn("weibull", warnings(20, up_shape=1) + warnings(1000))
-
     def test_a_time_limit_gets_a_margin(self):
         # The miners compute for 4 s, and their updates then fill the shared link for 6 s.
         link = {"bandwidth": "1 Gbit/s", "latency": 0}

@@ -11,6 +11,9 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 namespace stakemine::network {
@@ -60,11 +63,19 @@ class WindowOutage final : public OutageProcess {
   Options options_;
 };
 
-/// Alternates between up and down for exponentially distributed times with the given means; up at first.
+/// The state at time 0 of a process that alternates between up and down.
+enum class OutageStart {
+  steady_state,  ///< as after a long time: down with probability down / (up + down), and amid its uptime or downtime
+  up,            ///< at the beginning of an uptime, as in a new cluster
+};
+[[nodiscard]] std::span<const std::pair<std::string_view, OutageStart>> enum_names(OutageStart);
+
+/// Alternates between up and down for exponentially distributed times with the given means.
 class ExponentialOutages final : public OutageProcess {
  public:
   struct Options {
     double up_s = 3600, down_s = 60;  ///< means, ≥ 1 ms
+    OutageStart start = OutageStart::steady_state;
     static const config::ObjectDescription& description();
   };
   explicit ExponentialOutages(const Options& options) : options_(options) {}
@@ -81,6 +92,7 @@ class WeibullOutages final : public OutageProcess {
   struct Options {
     double up_s = 3600, down_s = 60;        ///< means, ≥ 1 ms
     double up_shape = 0.5, down_shape = 1;  ///< in [0.1, 10]; below 1, a long uptime makes a failure less likely
+    OutageStart start = OutageStart::steady_state;
     static const config::ObjectDescription& description();
   };
   explicit WeibullOutages(const Options& options);

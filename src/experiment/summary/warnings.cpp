@@ -67,37 +67,12 @@ std::string shortened_trace(const config::Choice<network::OutageProcess>& proces
                      all);
 }
 
-// A Weibull process begins with a new uptime, so a short run has other outages than a network that has long been
-// running. A sample of processes with a fixed seed tells by how much.
-std::string unsettled_outages(const config::Choice<network::OutageProcess>& process, double end_s) {
-  constexpr double kSample = 1000, kNotableShare = 0.25, kStandardErrors = 3;
-  const auto* const options = process.options_as<network::WeibullOutages::Options>();
-  if (options == nullptr || options->up_shape == 1) return {};
-  const double cycles = end_s / (options->up_s + options->down_s);
-  if (cycles <= 0 || cycles > kSample) return {};
-  const network::WeibullOutages outages{*options};
-  double found = 0, usual = 0;
-  for (network::OutageKey key; static_cast<double>(key.node) < kSample && found < kSample; ++key.node) {
-    usual += cycles;
-    network::Outage outage = outages.next(key, 0, {});
-    for (std::uint64_t index = 1; outage.from != kNever && seconds(outage.from) < end_s; ++index) {
-      ++found;
-      outage = outages.next(key, index, outage.until);
-    }
-  }
-  if (std::abs(found - usual) <= std::max(kNotableShare * usual, kStandardErrors * std::sqrt(found + usual))) return {};
-  return fmt::format(
-      R"(every "weibull" uptime begins with the run, so outages are about {:.1f} times as frequent as in the long )"
-      R"(term; for a network that is already running, set more /rounds)",
-      found / usual);
-}
-
 void add_outage_warnings(const network::FaultsConfig& faults, const NetworkRun& run, Warnings& warnings) {
   if (run.rounds.empty()) return;
   const double end_s = run.rounds.back()["virtual_time_s"].value_or(0);
   const auto check = [&](std::string_view key, const auto& list) {
     for (std::size_t index = 0; index < list.size(); ++index)
-      for (const auto find : {late_trace, unused_trace, shortened_trace, unsettled_outages})
+      for (const auto find : {late_trace, unused_trace, shortened_trace})
         if (const std::string warning = find(list[index].process, end_s); !warning.empty())
           add_warning(warnings, "unusual_outages", fmt::format("/faults/{}/{}: {}", key, index, warning));
   };

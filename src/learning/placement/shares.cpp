@@ -1,24 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "learning/placement/shares.hpp"
 
+#include "core/gamma_variate.hpp"
+
 #include <algorithm>
 #include <cmath>
 
 namespace stakemine::learning {
-namespace {
-
-double log_gamma_variate(double alpha, KeyedRandom& random) {
-  if (alpha < 1) return log_gamma_variate(alpha + 1, random) + std::log(random.uniform_open()) / alpha;
-  const double d = alpha - 1.0 / 3, c = 1 / std::sqrt(9 * d);
-  for (;;) {
-    const double x = random.normal(), root = 1 + c * x;
-    if (root <= 0) continue;
-    const double v = root * root * root;
-    if (std::log(random.uniform_open()) < 0.5 * x * x + d - d * v + d * std::log(v)) return std::log(d * v);
-  }
-}
-
-}  // namespace
 
 std::vector<double> dirichlet_shares(std::size_t count, double alpha, KeyedRandom& random) {
   std::vector<double> shares(count);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Decides how long a run must be to show the steady state of its network. Every run begins with all miners up and
-/// nothing learned about them, so its first rounds can be unlike all later ones.
+/// Decides how long a run must be to show the steady state of its network. Every run begins with nothing learned
+/// about the miners, and may be shorter than their outages. So its first rounds can be unlike all later ones.
 #pragma once
 
 #include "stakemine/experiment/config.hpp"
@@ -33,7 +33,7 @@ struct LongerLength {
 /// Whether other rounds would make another experiment: its faults have fixed times, or its privacy depends on them.
 [[nodiscard]] bool depends_on_rounds(const experiment::ExperimentConfig& config);
 
-/// Returns the time in which the random outages reach their steady state; 0 without any.
+/// Returns the time in which the random outages forget their state at the start; 0 without any.
 [[nodiscard]] double settling_time_s(const network::FaultsConfig& faults);
 
 /// Returns the length of the longer run: eight times the rounds of `run`, or until the horizon if that is later. Absent
