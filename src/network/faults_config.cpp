@@ -69,8 +69,8 @@ const config::ObjectDescription& LossConfig::description() {
               {.dimension = Dimension::share, .range = config::between(0, 1), .relief = config::becomes("0", "faults")})
           .field("windows", &LossConfig::windows, kWindowsText, {.relief = config::loses_element("faults")})
           .field("retransmit", &LossConfig::retransmit,
-                 "Sends lost messages again, including those lost in partitions and hub outages; if absent, they stay "
-                 "lost.");
+                 "Sends lost messages again, including those that a partition or an outage of the hub has broken; if "
+                 "absent, they stay lost.");
   return described;
 }
 

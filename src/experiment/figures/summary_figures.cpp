@@ -469,7 +469,7 @@ void add_network_figures(FigureTable& table) {
            "Time spent waiting for responses that did not arrive."},
           {"reassign_s", "time for reassigned shards", seconds, lower, plain, flatters_run, "Time spent on them."},
           {"retransmission_s", "delay by retransmissions", seconds, lower, plain, flatters_run,
-           "The sum over all messages. With heartbeats, it includes their waits for short cuts."},
+           "The sum over all messages. With TCP or heartbeats, it includes their waits for short cuts."},
           {"reordering_s", "delay by reordering", seconds, lower, plain, flatters_run, "The sum over all messages."},
           {"vain_s", "wait for missing updates", seconds, lower, plain, flatters_run, "An old name of `idle_wait_s`."},
           {"fallen_behind_s", "delay by reordering", seconds, lower, plain, flatters_run,

@@ -10,6 +10,18 @@
 #include <algorithm>
 
 namespace stakemine::experiment {
+namespace {
+
+// A transfer waits for as long as the protocol would wait for its message.
+network::TcpPatience patience_of_tcp(const ExperimentConfig& config) {
+  const Duration deadline = config.protocol.deadline().value_or(Duration{0});
+  if (const auto leaders = leader_options(config))
+    return {.of_work = deadline, .of_validators = duration_from_seconds(leaders->timeout_s)};
+  const auto ratings = config.consensus ? config.consensus.make()->ratings() : std::nullopt;
+  return {.of_work = deadline, .of_validators = ratings ? ratings->deadline.value_or(deadline) : deadline};
+}
+
+}  // namespace
 
 std::string place_of_hub(const ExperimentConfig& config) {
   if (const auto* const options = config.network.options_as<network::Regions::Options>())
@@ -53,6 +65,7 @@ FaultyNetwork::FaultyNetwork(const ExperimentConfig& config, const network::Netw
   nodes_.strikes = strikes;
   messages_.emplace(faults, nodes_, jitter_s_);
   if (config.protocol.has_heartbeats()) messages_->wait_out_cuts(*config.protocol.deadline());
+  if (model.tcp() != nullptr) messages_->use_tcp(patience_of_tcp(config));
   for (std::size_t index = 0; index < faults.partitions.size(); ++index)
     if (has_hub_inside(faults.partitions[index], config, population, place_, place_names_))
       messages_->put_hub_inside(index);

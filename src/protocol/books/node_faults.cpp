@@ -77,7 +77,7 @@ bool NodeFaults::is_cut_during(std::uint32_t node, const network::Outage& period
   network::MessageHop hop = messages_->hop_of(node);
   // In a tree, the other end of the hop is in the region of the miner's aggregator.
   if (is_in_tree(node)) hop.other = {.place = tree_->shape().region_of(tree_->parent_of_miner(node))};
-  return messages_->first_lasting_cut(hop, period).time != kNever;
+  return messages_->stopping_cut(hop, period).time != kNever;
 }
 
 AssignmentRecord NodeFaults::judge(const Wait& wait) const {

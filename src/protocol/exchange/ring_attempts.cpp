@@ -242,11 +242,12 @@ class RingWalk {
     if (has_fault) attempt_.faults.emplace_back(departure, fate);
     if (!fate.lost) return fate;
 
-    // The piece is lost. Find when it was last sent, and the first cut from then on.
+    // The piece is lost. Find when it was last sent, and the first lasting cut from then on.
     const VirtualTime last_sent = later(departure, fate.retransmission_delay);
-    const network::FirstCut next_cut = faults.first_cut(hop, last_sent);
-    // A broken piece stops at the first cut after its departure. Any other lost piece stops at its departure.
-    const VirtualTime stops = is_broken ? faults.first_cut(hop, departure).time : departure;
+    const network::FirstCut next_cut =
+        is_broken ? faults.first_lasting_cut(hop, {last_sent, kNever}) : faults.next_lasting_cut(hop, last_sent);
+    // A broken piece stops at the first lasting cut after its departure. Any other lost piece stops at its departure.
+    const VirtualTime stops = is_broken ? faults.first_lasting_cut(hop, {departure, kNever}).time : departure;
     if (stops >= attempt_.loss.stops) return fate;  // Another piece was lost no later.
 
     // Count the steps that were done before the loss. A phase has streams() steps, which is 1 in a plain ring. Earlier

@@ -30,9 +30,10 @@ Request ValidatorTransfer::begin(std::vector<Delivery> deliveries, VirtualTime n
   // Find the next time at which the leader is cut off from the hub's side. Ignore a cut that is already under way.
   network::MessageFaults* const messages = parts_.setup.messages;
   if (messages != nullptr && leadership_.round.leader) {
-    const network::MessageEnd leader = messages->end_of(parts_.population.size() + *leadership_.round.leader);
+    const std::uint32_t node = parts_.population.size() + *leadership_.round.leader;
     const network::MessageEnd hubs_side{};  // An empty end is on the hub's side of every partition.
-    const VirtualTime cut = messages->first_cut({.one = leader, .other = hubs_side}, now).time;
+    const network::MessageHop outwards{.one = messages->end_of(node), .other = hubs_side, .key = node};
+    const VirtualTime cut = messages->next_lasting_cut(outwards, now).time;
     if (cut > now) leader_is_cut_ = cut;
   }
 
@@ -69,11 +70,11 @@ void ValidatorTransfer::look_up_faults(Delivery& delivery, std::uint64_t tag, Vi
   delivery.is_lost = departure_after_faults() > later(now, leadership_.timeout);
   delivery.is_down = parts_.faults.fails_at(node, now) <= now;
 
-  // Find the first cut after that departure. Earlier cuts have only delayed the message.
+  // Find the first lasting cut after that departure. Earlier cuts have only delayed the message.
   network::MessageFaults* const messages = parts_.setup.messages;
   if (!delivery.is_awaited() || messages == nullptr) return;
   const VirtualTime leaves = departure_after_faults();
-  delivery.breaks = messages->first_cut(messages->hop_of(node), leaves).time;
+  delivery.breaks = messages->next_lasting_cut(messages->hop_of(node), leaves).time;
   first_break_ = std::min(first_break_, delivery.breaks);
 }
 
@@ -144,7 +145,9 @@ std::optional<Duration> ValidatorTransfer::time_limit() const {
   const VirtualTime too_slow = later(sent_, duration_from_seconds(std::min(longest_s, kLongestS)));
 
   // Each of these four events breaks all transfers that are left. Give up one timeout after the earliest.
-  const VirtualTime hub_fails = parts_.setup.messages->hub_fails_at(sent_);
+  // With TCP, only a lasting outage of the hub counts, and last_break() has it.
+  network::MessageFaults& messages = *parts_.setup.messages;
+  const VirtualTime hub_fails = messages.uses_tcp() ? kNever : messages.hub_fails_at(sent_);
   const VirtualTime breaks = std::min({leadership_.round.fails, hub_fails, last_break(), too_slow});
   return later(breaks, leadership_.timeout) - sent_;
 }

@@ -19,11 +19,15 @@ bool shows_transfers(const CheckedRun& run) {
          run.message_s == 0 && !run.config.faults.loss.retransmit && !has_pauses(run);
 }
 
-// With heartbeats, a transfer stands still during a cut, and then goes on.
+// Whether a transfer stands still during the cut, and then goes on.
+bool delays_transfers(const CheckedRun& run, const Cut& cut) {
+  return run.has_heartbeats || (run.has_tcp && cut.kind != Cut::Kind::window);
+}
+
 bool avoids_cut(const CheckedRun& run, const Cut& cut, const Periods::Period& transfer, double latency_s) {
   const auto [from_s, until_s] = transfer;
   const double cut_s = cut.periods.length_s(from_s, until_s), slack = slack_s(until_s);
-  if (!run.has_heartbeats) return cut_s <= slack;
+  if (!delays_transfers(run, cut)) return cut_s <= slack;
   return not_after(from_s + cut_s + latency_s, until_s) &&
          cut.periods.length_s(until_s - 2 * slack, until_s) < 1.5 * slack;
 }
