@@ -90,6 +90,8 @@ struct CutTransfers {
   std::span<const VirtualTime> message_ends{};
   /// What the links have carried of all responses, taken or not; absent if the transport does not tell.
   std::optional<double> received_bytes{};
+  /// Of further copies of the messages to the targets. `unsent_bytes` includes what these copies have left unsent.
+  double repeated_bytes = 0;
 };
 
 /// The outcome of a scatter request.

@@ -63,11 +63,13 @@ class FaultyTransport final : public engine::Transport {
   void begin_request(std::uint64_t tie_seed) override;
   [[nodiscard]] bool couples_directions() const override { return inner_.couples_directions(); }
   engine::CutTransfers end_request(VirtualTime end) override;
-  /// The bytes of broken uploads outside such requests, that would have arrived before `now`. Each is returned once.
-  [[nodiscard]] double take_broken_bytes(VirtualTime now);
+  /// Outside such requests, the coordinator counts each message once, and an upload only if it arrives. This returns
+  /// the other bytes of the transfers that have ended before `now`: broken uploads and further copies. It returns each
+  /// byte once.
+  [[nodiscard]] double take_uncounted_bytes(VirtualTime now);
 
   /// Saves or restores the state.
-  void serialize(Archive& archive) { archive(total_, by_tag_, broken_, changed_, held_, irregular_); }
+  void serialize(Archive& archive) { archive(total_, by_tag_, broken_, changed_, held_, uncounted_); }
 
   [[nodiscard]] const MessageTally& total() const { return total_; }
 
@@ -106,17 +108,26 @@ class FaultyTransport final : public engine::Transport {
     std::vector<Slot> slots_;  // none, or a power of two
     std::size_t size_ = 0;
   };
-  /// An upload that breaks or is duplicated. The inner transport counts all its copies as if they had gone on.
+  /// An upload that breaks. The inner transport counts all its copies as if they had gone on.
   struct Upload {
     VirtualTime start{}, end{}, breaks = kNever;
     double bytes = 0, copies = 1;
 
     /// What one copy would have carried at this time, if it had not broken.
     [[nodiscard]] double bytes_at(VirtualTime time) const;
-    void serialize(Archive& archive) { archive(start, end, breaks, bytes, copies); }
+  };
+  /// See take_uncounted_bytes().
+  struct Uncounted {
+    VirtualTime end{};
+    double bytes = 0;
+    void serialize(Archive& archive) { archive(end, bytes); }
   };
 
-  void note_upload(const Upload& upload);
+  void note_broken_upload(const Upload& upload);
+  /// Notes the further copies of a message that the inner transport has taken.
+  void note_copies_in_request(engine::Batch::Way way, const Changed& sent);
+  /// Notes the further copies of a message that has passed the links at `carried`.
+  void note_copies_outside_request(const Changed& sent, VirtualTime carried);
   [[nodiscard]] Changed depart(engine::Batch::Way way, engine::ActorId node, std::uint64_t tag, VirtualTime departure);
   /// When a message arrives that the inner transport has delivered at `carried`; kNever if it does not.
   /// \param stopped_bytes what the inner transport has not carried, of all copies.
@@ -136,9 +147,10 @@ class FaultyTransport final : public engine::Transport {
   std::vector<VirtualTime> departures_;  // [batch], like the next two
   std::vector<std::uint64_t> bytes_;
   std::vector<Changed> sent_;
-  bool is_in_request_ = false;     // between begin_request() and end_request()
-  std::vector<Upload> irregular_;  // whose bytes have not been counted yet
-  double unsent_copy_bytes_ = 0;   // of the second copies of the request's single messages to the nodes
+  bool is_in_request_ = false;          // between begin_request() and end_request()
+  std::vector<Upload> broken_uploads_;  // of the request
+  double repeated_bytes_ = 0;           // of the further copies of the request's messages to the nodes
+  std::vector<Uncounted> uncounted_;
 };
 
 }  // namespace stakemine::protocol

@@ -94,7 +94,7 @@ struct ProtocolSetup {
   HistoryObserver* history = nullptr;  ///< may be null
   /// Network::replace_hub(), for leaders that use their own links; may be null.
   std::function<void(const network::HubConfig&)> replace_hub{};
-  std::function<double(VirtualTime)> take_broken_bytes{};  ///< that of FaultyTransport; may be null
+  std::function<double(VirtualTime)> take_uncounted_bytes{};  ///< as in FaultyTransport; may be null
   /// Under the wall clock, for runs in which time decides something; else null. The library sets this and the next.
   const RealTime* real_time = nullptr;
   Recording* recording = nullptr;  ///< of a stress test; may be null

@@ -57,8 +57,8 @@ class FaultyNetwork {
   void note_absences(VirtualTime end, std::uint32_t aggregators) const;
 
   /// As in FaultyTransport.
-  [[nodiscard]] double take_broken_bytes(VirtualTime now) {
-    return transport_ ? transport_->take_broken_bytes(now) : 0;
+  [[nodiscard]] double take_uncounted_bytes(VirtualTime now) {
+    return transport_ ? transport_->take_uncounted_bytes(now) : 0;
   }
 
   /// Saves or restores the state between rounds. Call after around().

@@ -357,7 +357,10 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   setup.history = options.history;
   setup.lanes = lanes;
   setup.check_memory = [&](double bytes) { end_unless_admitted(bytes, options.stop, stop); };
-  setup.take_broken_bytes = [&faulty](VirtualTime now) { return faulty.take_broken_bytes(now); };
+  double repeated_bytes = 0;  // on the wall clock
+  setup.take_uncounted_bytes = [&](VirtualTime now) {
+    return faulty.take_uncounted_bytes(now) + std::exchange(repeated_bytes, 0);
+  };
   std::shared_ptr<network::Network> links;  // The wall clock has none.
   setup.links = [&links] { return links.get(); };
   if (config.runtime.clock == Clock::simulated)
@@ -369,6 +372,7 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   if (real_time) real_time->queue_times = machine.queue_times();
   std::uint64_t waits_for_threads = 0;
   if (real_time) real_time->waits_for_threads = &waits_for_threads;
+  if (real_time) real_time->repeated_bytes = &repeated_bytes;
   // The spool is first, so that it has the round when a checkpoint is saved.
   if (options.spool != nullptr) setup.observers.insert(setup.observers.begin(), options.spool);
   if (keeper.saves()) setup.checkpoints = &keeper;

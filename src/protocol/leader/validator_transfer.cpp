@@ -168,7 +168,7 @@ Duration ValidatorTransfer::respond(std::size_t target, VirtualTime now) {
 std::span<const ValidatorTransfer::Delivery> ValidatorTransfer::end(const engine::Responses& responses,
                                                                     VirtualTime now) {
   // Count the sizes of all messages, minus what the end of the request has left unsent.
-  double sent_bytes = -responses.cut.unsent_bytes;
+  double sent_bytes = responses.cut.repeated_bytes - responses.cut.unsent_bytes;
   for (std::size_t target = 0; target < deliveries_.size(); ++target) {
     Delivery& delivery = deliveries_[target];
     const bool has_arrived = responses.arrivals[target] != kNever;

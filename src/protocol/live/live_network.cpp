@@ -29,6 +29,10 @@ bool live_message_travels(const LiveErrand& errand, network::Direction direction
   return responses_travel(errand.travelling);
 }
 
+std::uint64_t live_message_bytes(const LiveErrand& errand, network::Direction direction) {
+  return direction == network::Direction::to_node ? errand.bytes : errand.response_bytes;
+}
+
 }  // namespace
 
 LiveNetwork::LiveNetwork(RunParts& parts, TimerQueue& timers, std::function<void(LiveErrand&)> post)
@@ -62,6 +66,8 @@ LiveNetwork::Passage LiveNetwork::carry(const LiveErrand& errand, network::Direc
   if (!time.spends_time()) fate.jitter = {};
   const VirtualTime arrival = faults->arrival_on(faults->hop_of(errand.node), fate, departure, takes);
   if (!fate.plain()) (*time.tallies)[errand.tag].count(fate);  // Faults are counted by request.
+  if (time.repeated_bytes != nullptr)
+    *time.repeated_bytes += fate.repeated_bytes(live_message_bytes(errand, direction));
   return {.arrival = arrival, .copies = static_cast<std::uint8_t>(fate.duplicated ? 2 : 1)};
 }
 

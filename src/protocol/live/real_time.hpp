@@ -22,6 +22,7 @@ struct RealTime {
   /// Counts the computations that were given up after they had spent much of their time waiting for a thread; may be
   /// null.
   std::uint64_t* waits_for_threads = nullptr;
+  double* repeated_bytes = nullptr;  ///< adds up the further copies of messages; may be null
 
   [[nodiscard]] bool spends_time() const { return pace > 0; }
   /// The protocol counts the config's seconds. This factor turns them into real ones.

@@ -10,6 +10,8 @@
 #include "protocol/live/recording.hpp"
 #include "protocol/shared_metrics.hpp"
 
+#include <algorithm>
+
 namespace stakemine::protocol {
 namespace {
 
@@ -45,6 +47,15 @@ void scale_times(double factor, MetricRow& metrics) {
     if (const std::optional<double> value = metrics[time]) metrics.set(time, *value * factor);
 }
 
+// An asynchronous round counts an update when the coordinator takes it. Returns what the hub has carried beyond the
+// counted bytes. At the end of the run, these are updates that no round will take.
+double bytes_left_at_hub(const ProtocolSetup& setup, double counted_bytes) {
+  const network::Network* const links = setup.links ? setup.links() : nullptr;
+  if (links == nullptr || !setup.protocol.is_asynchronous()) return 0;
+  const network::HubTraffic hub = links->traffic();
+  return std::max(0.0, hub.sent_bytes + hub.received_bytes - counted_bytes);
+}
+
 }  // namespace
 
 void RecordRound::complete_metrics(const ProtocolSetup& setup, RoundState& round, VirtualTime now) {
@@ -52,7 +63,7 @@ void RecordRound::complete_metrics(const ProtocolSetup& setup, RoundState& round
   const double factor = setup.real_time != nullptr ? setup.real_time->factor() : 1;
   record.metrics.set(kVirtualTime, factor * seconds(now));
   record.metrics.set(kDuration, factor * seconds(now - round.began));
-  if (setup.take_broken_bytes) record.metrics.add(kBytes, setup.take_broken_bytes(now));
+  if (setup.take_uncounted_bytes) record.metrics.add(kBytes, setup.take_uncounted_bytes(now));
   // In asynchronous runs, messages of this round's requests may still have faults later. run_network() adds them.
   if (setup.message_faults != nullptr) note(*setup.message_faults, record);
 }
@@ -62,6 +73,10 @@ std::optional<Request> RecordRound::begin(RoundState& round, engine::Context& co
   const VirtualTime now = context.now();
   complete_metrics(parts_.setup, round, now);
   RoundRecord& record = round.record;
+  if (round.ends_run || round.number == parts_.setup.rounds) {
+    const double counted_bytes = history_.totals()["bytes"].sum.value() + record.metrics[kBytes].value_or(0);
+    record.metrics.add(kBytes, bytes_left_at_hub(parts_.setup, counted_bytes));
+  }
   record.waits = parts_.path.end_round(round, now);
   // The digest covers all events up to the beginning of the engine's current time window, the model and the balances.
   // Later events are part of the next round's digest.

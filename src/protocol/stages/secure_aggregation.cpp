@@ -117,6 +117,7 @@ void SecureAggregation::record_phase(const RoundState& round, const engine::Resp
   if (phase_ > privacy::kAggregationPhases) return;
   const auto& sent = round.assignments.bytes;
   totals.bytes_to_miners += std::reduce(sent.begin(), sent.end(), std::uint64_t{0});
+  totals.bytes_to_miners += byte_count(responses.cut.repeated_bytes);
   totals.bytes_to_miners -= std::min(totals.bytes_to_miners, byte_count(responses.cut.unsent_bytes));
   totals.bytes_to_coordinator += response_bytes_ * responses.count + byte_count(responses.cut.partial_bytes);
 }

@@ -13,7 +13,7 @@ namespace {
 // Adds the messages and bytes of a request that has ended to the metrics, for each direction in which they travel.
 void count_traffic(const Request& request, const engine::Responses& responses, MetricRow& metrics) {
   if (engine::requests_travel(request.travelling)) {
-    double bytes = 0;
+    double bytes = responses.cut.repeated_bytes;
     for (const std::uint64_t size : request.bytes) bytes += static_cast<double>(size);
     metrics.add(kMessages, request.targets.size());
     metrics.add(kBytes, std::max(0.0, bytes - responses.cut.unsent_bytes));
