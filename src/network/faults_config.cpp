@@ -49,7 +49,8 @@ const config::ObjectDescription& FaultWindow::description() {
 const config::ObjectDescription& RetransmitConfig::description() {
   static const auto described =
       Description<RetransmitConfig>("retransmit",
-                                    "Sends a lost message again after a timeout that grows with each attempt.")
+                                    "Sends a lost message again after a timeout that grows with each attempt. Each "
+                                    "attempt uses the links.")
           .field("timeout", &RetransmitConfig::timeout_s, "Time until the second attempt.",
                  {.dimension = Dimension::duration,
                   .range = config::at_least(1e-6),

@@ -34,7 +34,8 @@ std::string_view DeliveryCheck::fault_of(const protocol::DeliveredMessage& messa
     faults->follow_leader(message.leader, faulty_.of_miners());
     fate = faults->fate(message.node, direction, message.tag, message.departure);
     if (!has_jitter_) fate.jitter = {};
-    due = faults->arrival_on(faults->hop_of(message.node), fate, message.departure, message.link_time);
+    const Duration takes = message.link_time + duration_from_seconds(fate.repeats * message.sending_s);
+    due = faults->arrival_on(faults->hop_of(message.node), fate, message.departure, takes);
   }
   if (fate.lost) return "was lost, and yet arrived";
   if (message.copies != (fate.duplicated ? 2U : 1U)) return "did not arrive once for each of its copies";

@@ -75,11 +75,6 @@ class Approximations(InFolder):
         self.assertNotIn("aggregation weight", said(5, speed=6))
         self.assertIn("(/protocol/asynchronous/buffer)", said(1, speed=6))
 
-    def test_many_retransmissions(self):
-        for rate, is_notable in ((0.3, True), (0.01, False)):
-            said = self.warnings(100, faults={"loss": {"rate": rate, "retransmit": {}}}, protocol={"deadline": 1e4})
-            self.assertEqual("retransmissions would add" in said, is_notable)
-
     def test_a_validator_loses_its_bonds_with_its_permit(self):
         validators = [{"stake": 100}, {"name": "leaving", "stake": 100}, {"stake": 50}]
         incentives = {**PAID, "withdrawals": [{"group": "leaving", "round": 3, "share": 0.9}]}

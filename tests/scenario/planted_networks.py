@@ -235,7 +235,6 @@ PLANTED = FEW_PLANTED | {
     "too few miners could work": PLAIN | miners(5, stake=0) | protocol(replication={"copies": 3}),
     "exceeded their miner's share": PLAIN | miners(1, stake=19) | protocol(deadline=2, reassign=1),
     "rounds its part up": TIMING | tree(aggregators=3) | protocol(quorum=4),
-    "retransmissions would add": PLAIN | faults(loss={"rate": 0.5, "retransmit": {}}) | protocol(deadline=999),
     "stay in step": PLAIN | protocol(dispatch={}) | network(hub={"upload": 4e7}),
     "lost packets": PLAIN
     | {"task": PLAIN["task"] | {"result_size": "1 MB"}}

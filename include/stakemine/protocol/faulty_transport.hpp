@@ -37,10 +37,10 @@ using RequestFaults = std::map<std::uint64_t, MessageTally>;
 void note(const RequestFaults& tallies, RoundRecord& round);
 
 /// The faults of a message depend on its miner, its direction and its request's tag, which is in every body
-/// (engine::ScatterItem). A message to the hub that is lost does not use the hub's link, and neither do lost attempts
-/// of a message that is sent again. A message to a miner uses the hub's link once, lost or not; retransmissions only
-/// delay it. A duplicated message uses the links twice, but its receiver sees it once. A transfer that is cut, or
-/// fails with one of its ends, keeps its share of the links, but the bytes of an upload count only until then.
+/// (engine::ScatterItem). A message to the hub that is lost for good does not use the hub's link, but one to a miner
+/// does. A message that is duplicated or sent again uses the links for each of its copies (MessageFate::copies), but
+/// its receiver sees it once. A transfer that is cut, or fails with one of its ends, keeps its share of the links, but
+/// the bytes of an upload count only until then.
 /// If the inner transport stops a transfer (NetworkTransport::stop), the bytes that it has carried count.
 class FaultyTransport final : public engine::Transport {
  public:

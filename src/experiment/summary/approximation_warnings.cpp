@@ -11,7 +11,6 @@
 #include <algorithm>
 #include <cmath>
 #include <functional>
-#include <limits>
 #include <optional>
 
 #include <fmt/core.h>
@@ -70,32 +69,6 @@ std::string nothing_trimmed(const Network& network, const NetworkRun& run, const
   return rule->warning_at(weight);
 }
 
-// Attempts on a path that is cut carry nothing. With cuts, only the attempts that random losses can explain count.
-double most_retransmissions_per_message(const network::FaultsConfig& faults) {
-  bool has_cuts = !faults.hub_outage.empty() || !faults.partitions.empty();
-  double passes = 1 - faults.loss.rate;
-  for (const network::FaultWindow& window : faults.loss.windows) {
-    has_cuts = has_cuts || window.rate >= 1;
-    if (window.rate < 1) passes *= 1 - window.rate;
-  }
-  return has_cuts && passes > 0 ? 1 / passes - 1 : std::numeric_limits<double>::infinity();
-}
-
-std::string free_retransmissions(const ExperimentConfig& config, const NetworkRun& run) {
-  constexpr double kNotableShare = 0.05, kNotableOnIdleLinks = 0.15;
-  const double messages = run.totals["messages"].sum.value(), time_s = run.totals["virtual_time_s"].last;
-  if (!run.hub || messages <= 0 || time_s <= 0) return {};
-  const double again = std::min(static_cast<double>(run.messages.retransmissions) / messages,
-                                most_retransmissions_per_message(config.faults));
-  const double busy = run.hub->busy_to_nodes_s / time_s;
-  const bool is_priced = config.prices && config.prices->gigabyte > 0;
-  if (again * (is_priced ? 1 : busy) < kNotableShare && again < kNotableOnIdleLinks) return {};
-  return fmt::format(
-      "retransmissions would add about {:.0f} % to the traffic, but only their delay is simulated, so bytes, "
-      "costs and the load of the links are too low; to allow for them, make the messages larger by this share",
-      100 * again);
-}
-
 std::string tie_at_last_permit(const Network& network) {
   const std::uint64_t permits =
       yuma_options_of(network.config).value_or(consensus::RatingOptions{}).permits.value_or(0);
@@ -123,7 +96,6 @@ void add_approximation_warnings(const Network& network, const NetworkRun& run, c
                                 Warnings& warnings) {
   add_warning(warnings, "rounded_quorum", quorum_rounded_in_tree(network.config, run));
   add_warning(warnings, "nothing_trimmed", nothing_trimmed(network, run, workload));
-  add_warning(warnings, "free_retransmissions", free_retransmissions(network.config, run));
   add_validator_warnings(network, run, warnings);
   add_warning(warnings, "tied_permit", tie_at_last_permit(network));
   add_warning(warnings, "last_round_unscored", last_round_without_scores(run, workload));

@@ -53,7 +53,6 @@ constexpr WarningKind kWarningKinds[] = {
     {"exceeded_budget"},
     {"exceeded_cap", "warning", NoteUse::one_warning},
     {"few_miners_in_buffer"},
-    {"free_retransmissions"},
     {"hub_link_left_out"},
     {"idle_partition"},
     {"ignored_stakes"},

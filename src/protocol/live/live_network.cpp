@@ -43,16 +43,20 @@ LiveNetwork::LiveNetwork(RunParts& parts, TimerQueue& timers, std::function<void
       queue_(parts.setup.real_time->spends_time() ? parts.setup.protocol.message_time() : Duration{0}),
       on_stop_(parts.setup.real_time->stop, [this] { abandon(); }) {}
 
-Duration LiveNetwork::link_time(const LiveErrand& errand, network::Direction direction) const {
-  if (!parts_.setup.real_time->spends_time()) return {};  // The run does not simulate the times of links.
+double LiveNetwork::sending_s(const LiveErrand& errand, network::Direction direction) const {
+  if (!parts_.setup.real_time->spends_time()) return 0;  // The run does not simulate the times of links.
   Population::LinkBytes bytes{};
   if (direction == network::Direction::to_node) {
     bytes.to_node = static_cast<double>(errand.bytes);
   } else {
     bytes.from_node = static_cast<double>(errand.response_bytes);
   }
-  const double link_s = own_link_s(parts_.population, errand.tcp.value_or(parts_.setup.tcp), errand.node, bytes);
-  return duration_from_seconds(parts_.population.latency_s[errand.node] + link_s);
+  return own_link_s(parts_.population, errand.tcp.value_or(parts_.setup.tcp), errand.node, bytes);
+}
+
+Duration LiveNetwork::link_time(const LiveErrand& errand, network::Direction direction) const {
+  if (!parts_.setup.real_time->spends_time()) return {};
+  return duration_from_seconds(parts_.population.latency_s[errand.node] + sending_s(errand, direction));
 }
 
 LiveNetwork::Passage LiveNetwork::carry(const LiveErrand& errand, network::Direction direction, VirtualTime departure) {
@@ -64,7 +68,8 @@ LiveNetwork::Passage LiveNetwork::carry(const LiveErrand& errand, network::Direc
   network::MessageFate fate = faults->fate(errand.node, direction, errand.tag, departure);
   // If the run does not simulate the times of links, it has no jitter either.
   if (!time.spends_time()) fate.jitter = {};
-  const VirtualTime arrival = faults->arrival_on(faults->hop_of(errand.node), fate, departure, takes);
+  const Duration repeats_take = duration_from_seconds(fate.repeats * sending_s(errand, direction));
+  const VirtualTime arrival = faults->arrival_on(faults->hop_of(errand.node), fate, departure, takes + repeats_take);
   if (!fate.plain()) (*time.tallies)[errand.tag].count(fate);  // Faults are counted by request.
   if (time.repeated_bytes != nullptr)
     *time.repeated_bytes += fate.repeated_bytes(live_message_bytes(errand, direction));
@@ -209,6 +214,7 @@ void LiveNetwork::show_delivery(const LiveErrand& errand, network::Direction dir
   DeliveredMessage message{.node = errand.node,
                            .tag = errand.tag,
                            .link_time = link_time(errand, direction),
+                           .sending_s = sending_s(errand, direction),
                            .is_request = direction == network::Direction::to_node,
                            .arrival = arrival,
                            .leader = errand.leader};

@@ -57,6 +57,8 @@ class LiveNetwork {
   };
   /// Returns how long the message takes alone on its node's link, without faults.
   [[nodiscard]] Duration link_time(const LiveErrand& errand, network::Direction direction) const;
+  /// The same without the latency. Each repeated attempt takes this time again.
+  [[nodiscard]] double sending_s(const LiveErrand& errand, network::Direction direction) const;
   /// Draws and counts the faults of the message. Returns when it arrives, and in how many copies.
   [[nodiscard]] Passage carry(const LiveErrand& errand, network::Direction direction, VirtualTime departure);
   /// Sends the request, and schedules its delivery.

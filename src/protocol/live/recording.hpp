@@ -34,6 +34,7 @@ struct DeliveredMessage {
   std::uint32_t node = 0;
   std::uint64_t tag = 0;
   Duration link_time{};  ///< without faults
+  double sending_s = 0;  ///< the part of `link_time` that is not latency
   bool is_request = true;
   VirtualTime ready{};  ///< when the coordinator asked, or when the node's simulated work ended
   VirtualTime departure{}, arrival{};

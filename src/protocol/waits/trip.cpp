@@ -134,7 +134,9 @@ bool RoundTripDivider::add_message(network::Direction direction) {
 
   // Find out when the transfer would have ended alone, and add the waits that faults have caused.
   const network::Network* const links = parts_.setup.links ? parts_.setup.links() : nullptr;
-  const std::uint64_t bytes = is_request ? trip_.bytes : trip_.response_bytes;
+  std::uint64_t bytes = is_request ? trip_.bytes : trip_.response_bytes;
+  if (network::MessageFaults* const faults = parts_.setup.messages)
+    bytes *= faults->fate(trip_.miner, direction, trip_.tag, crossing.from).copies();
   std::optional<Duration> alone;
   if (links != nullptr) alone = links->time_alone({.bytes = bytes, .node = trip_.miner, .direction = direction});
   if (alone) crossing.alone = later(crossing.from, *alone);
