@@ -13,6 +13,7 @@
 #include "experiment/config/changed_in_code.hpp"
 #include "experiment/config/identity_text.hpp"
 #include "study/old_identity.hpp"
+#include "study/runs/recorded_counts.hpp"
 #include "tasks/own/started_work.hpp"
 
 #include <algorithm>
@@ -113,6 +114,7 @@ Sweep::Sweep(SweepConfig config, config::Value base, CellMaker make_cell)
       throw UserError(
           fmt::format("{}: the grid has more than {} runs; expected fewer values or repetitions", place, kMostTrials));
   }
+  keep_recorded_counts();
   for (std::size_t i = 0; i < axes_.size(); ++i) {
     config::AxisConfig axis = config_.axes[i];
     if (axis.range && !axis.range->whole && takes_only_whole_numbers(i)) {
@@ -137,6 +139,20 @@ Sweep::Sweep(SweepConfig config, config::Value base, CellMaker make_cell)
   }
   find_baseline();
   find_seeds();
+}
+
+// The changes join the sweep's "set", so that the printed commands have them too.
+void Sweep::keep_recorded_counts() {
+  if (make_cell_) return;
+  std::set<std::vector<std::string>> paths;
+  for (const config::Axis& axis : axes_)
+    for (const config::AxisPoint& point : axis.points)
+      for (const config::Override& change : point.changes) paths.insert(change.path);
+  for (const config::Override& change : record_counts_for_study(base_, paths, [this] { return config_with({}); })) {
+    if (!unchanged_base_) unchanged_base_ = base_;
+    config::apply_override(base_, change);
+    config_.set.list.push_back(change);
+  }
 }
 
 std::vector<std::size_t> Sweep::points(std::uint64_t cell) const {

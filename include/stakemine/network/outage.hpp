@@ -119,6 +119,7 @@ class LifetimeOutage final : public OutageProcess {
 
 /// Recorded outages from a CSV file with the columns miner (index), down_from and up_at (times since the start; an
 /// empty up_at means permanently). One row per outage, in any order; the outages of one miner must not overlap.
+/// If a group has grown beyond its recorded count, the added miners repeat its recorded outages, shifted in time.
 class TraceOutages final : public OutageProcess {
  public:
   struct Options {
@@ -142,11 +143,20 @@ class TraceOutages final : public OutageProcess {
   [[nodiscard]] std::uint64_t node_count() const { return nodes_.empty() ? 0 : nodes_.back() + 1; }
   /// When the earliest outage begins; kNever if there is none.
   [[nodiscard]] VirtualTime first_begin() const;
-  /// The outages of all nodes.
+  /// The outages of all recorded nodes.
   [[nodiscard]] const std::vector<Outage>& outages() const { return outages_; }
 
  private:
   [[nodiscard]] Outage do_next(const OutageKey& key, std::uint64_t index, VirtualTime up_since) const override;
+  /// The recorded outages of a node.
+  [[nodiscard]] std::span<const Outage> outages_of(std::uint64_t node) const;
+
+  /// A group that has more miners than the trace has recorded.
+  struct GrownGroup {
+    std::uint64_t first = 0, recorded = 0, count = 0;
+  };
+  std::vector<GrownGroup> grown_;
+  VirtualTime end_{};                 // the latest time in the file
   std::vector<std::uint64_t> nodes_;  // indices in the file, ascending
   std::vector<std::uint64_t> first_;  // index of each node's first outage; one more entry than nodes_
   std::vector<Outage> outages_;

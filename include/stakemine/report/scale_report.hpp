@@ -28,7 +28,6 @@ struct ScaleReport {
   std::vector<std::uint64_t> diverged;
   study::LimitSearch search = {};
   std::vector<study::LimitGain> limits = {};  ///< `gains` and those of the search, the largest first
-  bool outgrows_trace = false;                ///< whether it has more miners than a trace of outages was written for
   std::string currency{};                     ///< of the network's prices
   std::string cause_of_divergence = "a bug in stakemine";
   bool is_in_real_time = false;  ///< the runs had the wall clock

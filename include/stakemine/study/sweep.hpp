@@ -84,6 +84,7 @@ class Sweep final : public Study {
   [[nodiscard]] experiment::ExperimentConfig read_cell(const std::vector<std::size_t>& points) const;
   [[nodiscard]] bool takes_only_whole_numbers(std::size_t axis) const;
   void check_axes() const;
+  void keep_recorded_counts();
   void find_valid_cell();
   void add_goal_metrics();
   void find_baseline();

@@ -139,7 +139,6 @@ constexpr WarningKind kWarningKinds[] = {
     {"mixed_elements"},
     {"noise", "noise"},
     {"not_monotonic", "plan"},
-    {"short_trace", "trace"},
     {"unfinished_study", "outcome"},
     {"warm_up", "start"},
     // A stress test.

@@ -432,8 +432,6 @@ Findings curve_findings(const ScaleReport& report, CurveStage stage) {
     if (!sizes.empty() &&
         std::ranges::none_of(sizes, [&](const ScaleSize& size) { return size.mean(column).has_value(); }))
       findings.add_warning("missing_metric", fmt::format("no run has a finite value of `{}`", column));
-  if (report.outgrows_trace)
-    findings.add_warning("short_trace", "added miners never fail unless the trace of outages lists them");
   if (report.search.decision != nullptr) {
     findings.add_superseded_answer("curve", "as written", CurveVerdict{report, sizes, stage}.text());
   } else if (stage == CurveStage::tested || !awaits_decision(report)) {

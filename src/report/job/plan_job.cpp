@@ -23,6 +23,7 @@
 #include "report/job/study_memory.hpp"
 #include "report/job/work_metric_names.hpp"
 #include "study/runs/changes.hpp"
+#include "study/runs/recorded_counts.hpp"
 #include "study/runs/run_view.hpp"
 #include "tasks/own/started_work.hpp"
 
@@ -188,10 +189,13 @@ experiment::ExperimentConfig PlanJob::config_with(const config::Value& value) co
   if (question_.make_config) return experiment::completed(question_.make_config(value));
   const ConfigInput& network = question_.network;
   const config::Override change{config::pointer_tokens(report_.plan.pointer), value};
+  std::vector<config::Override> changes =
+      study::record_counts_for_study(document_, {change.path}, [&] { return network.read_network(); });
+  changes.push_back(change);
   // A document cannot hold the members that a program has set.
-  if (network.network != nullptr) return experiment::edit_config(network.read_network(), {change});
+  if (network.network != nullptr) return experiment::edit_config(network.read_network(), changes);
   config::Value document = document_;
-  config::apply_override(document, change);
+  for (const config::Override& next : changes) config::apply_override(document, next);
   return experiment::read_config_value(document, network.file,
                                        network.text.empty() ? std::filesystem::path{network.file}.parent_path() : ".");
 }

@@ -298,10 +298,7 @@ ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> 
   for (std::uint64_t cell = 0; cell < study.grid_cells(); cell += study.threads().size())
     report.places.push_back(spread_of_nodes(study.base(), study.config(cell)));
   report.cores = cores_for_shards(largest_config);
-  const auto is_trace = [](const network::ChurnConfig& churn) { return churn.process.is<network::TraceOutages>(); };
   if (const auto& prices = study.base().prices) report.currency = prices->currency;
-  report.outgrows_trace =
-      study.sizes().back() > study.base().miner_count() && std::ranges::any_of(study.base().faults.churn, is_trace);
   if (!report.search.sizes.empty())
     for (const study::LimitGain& gain : report.search.sizes.front().gains)
       if (std::ranges::count(report.limits, gain.limit, &study::LimitGain::limit) == 0) report.limits.push_back(gain);
