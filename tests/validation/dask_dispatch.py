@@ -115,7 +115,7 @@ def measure_all(seconds: float) -> dict[Case, Measurement]:
 
 
 def simulate(program: str, case: Case, message_s: float, latency_s: float) -> float:
-    sizes = {"shard_size": 0, "result_size": 0}
+    sizes = {"result_size": 0}
     config = {
         "seed": 1,
         "rounds": 1,

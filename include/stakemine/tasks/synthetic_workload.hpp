@@ -13,7 +13,7 @@ namespace stakemine::tasks {
 struct SyntheticShape {
   std::uint64_t shards = 1;
   double shard_work_flop = 250e6;
-  double shard_size_bytes = 250e3;
+  double shard_size_bytes = 0;
   double result_size_bytes = 100e3;
 };
 

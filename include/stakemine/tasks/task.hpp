@@ -185,7 +185,7 @@ class SyntheticTask final : public Task {
     std::optional<std::uint64_t> shards;
     std::optional<std::uint64_t> shards_per_miner;  ///< 4 if neither is given
     double shard_work_flop = 250e6;
-    double shard_size_bytes = 250e3;
+    double shard_size_bytes = 0;
     double result_size_bytes = 100e3;
     /// Each replaces its number above, unless it is empty.
     config::Choice<config::Distribution> work_distribution{}, size_distribution{};

@@ -28,7 +28,6 @@ struct UsedDefault {
     hub_link,
     graph_link,
     window,
-    shard_size,
     result_size
   };
 

@@ -54,7 +54,6 @@ std::vector<UsedDefault> defaults_of_time(const ExperimentConfig& config) {
   };
   if (!is_written(config, "/task/shard_time"))
     add("shard_work", &Synthetic::shard_work_flop, Dimension::work, computing);
-  add("shard_size", &Synthetic::shard_size_bytes, Dimension::size, shard_size);
   add("result_size", &Synthetic::result_size_bytes, Dimension::size, result_size);
   return all;
 }
@@ -96,8 +95,6 @@ double time_of_default_s(const UsedDefault& used, const Network& network, const 
     case window:
       return bytes / messages > used.value ? messages_s - transfer_s(std::ranges::min(network.population.bandwidth_bps))
                                            : 0;
-    case shard_size:
-      return sending_s(summary.work_total);
     case result_size:
       return sending_s(result.totals["results"].count());
   }
