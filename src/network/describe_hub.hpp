@@ -44,8 +44,4 @@ template <class T>
       });
 }
 
-/// The text of the field "tcp" in every network model.
-inline constexpr std::string_view kTcpText =
-    "Simulates TCP's headers, window and slow start; {} chooses the defaults. Default: transfers are plain fluids.";
-
 }  // namespace stakemine::network

@@ -56,7 +56,7 @@ std::vector<TcpRoute> connect_platform(const Platform& platform, const FluidEnds
 
 Platform platform_for(const LinkColumns& links) {
   FluidModel model;
-  if (links.tcp.config != nullptr) model.tcp_window_bytes = links.tcp.config->max_window_bytes;
+  if (links.tcp.config != nullptr) model.tcp_window_bytes = links.tcp.config->window_bytes();
   return Platform{model};
 }
 

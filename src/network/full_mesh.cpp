@@ -5,8 +5,8 @@
 #include "stakemine/core/assert.hpp"
 
 #include "config/member_calls.hpp"
-#include "network/describe_hub.hpp"
 #include "network/star_network.hpp"
+#include "network/tcp_field.hpp"
 
 #include <cmath>
 
@@ -88,9 +88,11 @@ const config::ObjectDescription& FullMesh::Options::description() {
           .field("hub", &Options::hub, "The coordinator's own link.")
           .field("link", &Options::link, "The link of each node; its latency is added to that of the path.")
           .field("latency_model", &Options::paths, "Latencies of the paths.")
-          .field("tcp", &Options::tcp, kTcpText);
+          .field(TcpField<Options>{});
   return described;
 }
+
+FullMesh::FullMesh(const Options& options) : options_(options), link_(options.link.with_defaults({.latency = true})) {}
 
 std::unique_ptr<Network> FullMesh::do_build(const LinkColumns& links) const {
   const auto paths = options_.paths.make();

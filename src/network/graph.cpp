@@ -9,6 +9,7 @@
 #include "network/fluid_network.hpp"
 #include "network/fluid_units.hpp"
 #include "network/graph_routes.hpp"
+#include "network/tcp_field.hpp"
 #include "network/tcp_network.hpp"
 #include "network/readers/whole_graph.hpp"
 
@@ -84,6 +85,12 @@ void check_options(const Graph::Options& typed, const config::ReportError& repor
                                         options.nodes[node].name));
 }
 
+// Each link of a graph has both a latency and a bandwidth.
+StatedByPaths stated_by_graph(const Graph::Options& options) {
+  const bool has_links = !options.links.empty() || options.topology.has_value();
+  return {.latency = has_links, .bandwidth = has_links};
+}
+
 }  // namespace
 
 std::span<const std::pair<std::string_view, GraphSharing>> enum_names(GraphSharing) {
@@ -150,9 +157,15 @@ const config::ObjectDescription& Graph::Options::description() {
           .field(
               "routes", &Options::routes,
               "Routes from the hub's node. By default, the route with the lowest latency, then with the fewest links.")
-          .field("tcp", &Options::tcp, kTcpText)
+          .field(TcpField<Options>{})
           .check(check_options);
   return described;
+}
+
+Graph::Graph(const Options& options) : options_(options), link_(options.link.with_defaults({})) {}
+
+bool Graph::states_latency() const {
+  return options_.link.latency_s || stated_by_graph(options_).latency;
 }
 
 std::vector<std::string> Graph::places() const {

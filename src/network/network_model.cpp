@@ -30,6 +30,42 @@ void check_column(std::span<const double> values, std::string_view field, const 
   }
 }
 
+struct LinkTexts {
+  std::string_view name, bandwidth, latency;
+};
+
+template <class Link>
+void check_link(const Link& link, const config::ReportError& report_error) {
+  const auto refuse_list = [&](std::string_view key, const std::optional<config::Quantity>& quantity) {
+    if (quantity) config::refuse_list(key, *quantity, report_error);
+  };
+  refuse_list("bandwidth", link.bandwidth_bps);
+  refuse_list("upload", link.upload_bps);
+  refuse_list("download", link.download_bps);
+  refuse_list("latency", link.latency_s);
+  refuse_list("jitter", link.jitter_s);
+}
+
+// \tparam Link LinkConfig or WrittenLink.
+template <class Link>
+config::Description<Link> describe_link(const LinkTexts& texts) {
+  const config::FieldOptions rate{.dimension = config::Dimension::bandwidth,
+                                  .range = config::above(0),
+                                  .relief = config::rises("the nodes' links")};
+  const config::FieldOptions delay{
+      .dimension = config::Dimension::duration, .range = config::at_least(0), .relief = config::falls("latency")};
+  return config::Description<Link>(texts.name, "The link of each node.")
+      .field("bandwidth", &Link::bandwidth_bps, texts.bandwidth, rate)
+      .field("upload", &Link::upload_bps, "Capacity from the node. Default: bandwidth.", rate)
+      .field("download", &Link::download_bps, "Capacity to the node. Default: bandwidth.", rate)
+      .field("latency", &Link::latency_s, texts.latency, delay)
+      .field("jitter", &Link::jitter_s,
+             "Extra latency of each message, drawn per message and added after its transfer; none if absent. Only "
+             "a distribution varies. Under the wall clock, it needs a delay_scale.",
+             delay)
+      .check(check_link<Link>);
+}
+
 }  // namespace
 
 const config::ObjectDescription& HubConfig::description() {
@@ -38,39 +74,33 @@ const config::ObjectDescription& HubConfig::description() {
 }
 
 const config::ObjectDescription& LinkConfig::description() {
-  static const auto described =
-      config::Description<LinkConfig>("link", "The link of each node.")
-          .field("bandwidth", &LinkConfig::bandwidth_bps, "Capacity in each direction.",
-                 {.dimension = config::Dimension::bandwidth,
-                  .range = config::above(0),
-                  .relief = config::rises("the nodes' links")})
-          .field("upload", &LinkConfig::upload_bps, "Capacity from the node. Default: bandwidth.",
-                 {.dimension = config::Dimension::bandwidth,
-                  .range = config::above(0),
-                  .relief = config::rises("the nodes' links")})
-          .field("download", &LinkConfig::download_bps, "Capacity to the node. Default: bandwidth.",
-                 {.dimension = config::Dimension::bandwidth,
-                  .range = config::above(0),
-                  .relief = config::rises("the nodes' links")})
-          .field("latency", &LinkConfig::latency_s, "Latency in one direction, in addition to the transmission time.",
-                 {.dimension = config::Dimension::duration,
-                  .range = config::at_least(0),
-                  .relief = config::falls("latency")})
-          .field(
-              "jitter", &LinkConfig::jitter_s,
-              "Extra latency of each message, drawn per message and added after its transfer; none if absent. Only "
-              "a distribution varies. Under the wall clock, it needs a delay_scale.",
-              {.dimension = config::Dimension::duration,
-               .range = config::at_least(0),
-               .relief = config::falls("latency")})
-          .check([](const LinkConfig& link, const config::ReportError& report_error) {
-            config::refuse_list("bandwidth", link.bandwidth_bps, report_error);
-            if (link.upload_bps) config::refuse_list("upload", *link.upload_bps, report_error);
-            if (link.download_bps) config::refuse_list("download", *link.download_bps, report_error);
-            config::refuse_list("latency", link.latency_s, report_error);
-            if (link.jitter_s) config::refuse_list("jitter", *link.jitter_s, report_error);
-          });
+  static const auto described = describe_link<LinkConfig>(
+      {.name = "node_link",
+       .bandwidth = "Capacity in each direction.",
+       .latency = "Latency in one direction, in addition to the transmission time."});
   return described;
+}
+
+const config::ObjectDescription& WrittenLink::description() {
+  static const auto described = describe_link<WrittenLink>(
+      {.name = "link",
+       .bandwidth = "Capacity in each direction. Default: 100 Mbit/s, or no limit if regions or a graph state the "
+                    "bandwidths of the paths.",
+       .latency = "Latency in one direction, in addition to the transmission time. Default: 20 ms, or 0 if regions, "
+                  "a graph or a full mesh state the latencies of the paths."});
+  return described;
+}
+
+LinkConfig WrittenLink::with_defaults(StatedByPaths stated) const {
+  LinkConfig link;
+  if (stated.bandwidth) link.bandwidth_bps = config::Quantity{kUnlimited_bps};
+  if (stated.latency) link.latency_s = config::Quantity{0.0};
+  if (bandwidth_bps) link.bandwidth_bps = *bandwidth_bps;
+  if (latency_s) link.latency_s = *latency_s;
+  link.upload_bps = upload_bps;
+  link.download_bps = download_bps;
+  link.jitter_s = jitter_s;
+  return link;
 }
 
 const config::Family<NetworkModel>& NetworkModel::family() {

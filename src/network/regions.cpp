@@ -9,6 +9,7 @@
 #include "network/fluid_network.hpp"
 #include "network/fluid_units.hpp"
 #include "network/star_network.hpp"
+#include "network/tcp_field.hpp"
 #include "network/tcp_network.hpp"
 
 #include <algorithm>
@@ -61,6 +62,22 @@ void check_options(const Regions::Options& options, const config::ReportError& r
   if (region_of_hub(options) == options.regions.size())
     report_error(
         "hub", fmt::format("is in \"{}\", which is not a region; expected the name of a region", *options.hub.region));
+}
+
+// Whether each region other than the coordinator's has a link at its border, and there is such a region.
+bool has_links_at_all_borders(const Regions::Options& options) {
+  const std::size_t home = region_of_hub(options);
+  for (std::size_t index = 0; index < options.regions.size(); ++index) {
+    const RegionConfig& region = options.regions[index];
+    if (index != home && !region.uplink_bps && !region.downlink_bps) return false;
+  }
+  return options.regions.size() > 1;
+}
+
+StatedByPaths stated_by_regions(const Regions::Options& options) {
+  const bool has_matrix_of_bandwidths = options.bandwidth_bps && options.bandwidth_bps->has_values();
+  return {.latency = options.latency_s.has_values(),
+          .bandwidth = has_matrix_of_bandwidths || has_links_at_all_borders(options)};
 }
 
 // Without links at the borders, and with equal latencies in both directions, regions are a star.
@@ -131,7 +148,7 @@ const config::ObjectDescription& Regions::Options::description() {
                  {.dimension = config::Dimension::bandwidth,
                   .range = config::above(0),
                   .relief = config::rises("the nodes' links")})
-          .field("tcp", &Options::tcp, kTcpText)
+          .field(TcpField<Options>{})
           .check(check_options);
   return described;
 }
@@ -153,6 +170,13 @@ double RegionPairs::memory_bytes(const Regions::Options& options) {
   const double matrices =
       (has_rows(options.latency_s) ? 1 : 0) + (options.bandwidth_bps && has_rows(*options.bandwidth_bps) ? 1 : 0);
   return matrices * regions * regions * sizeof(double);
+}
+
+Regions::Regions(const Options& options)
+    : options_(options), link_(options.link.with_defaults({})) {}
+
+bool Regions::states_latency() const {
+  return options_.link.latency_s || stated_by_regions(options_).latency;
 }
 
 std::vector<std::string> Regions::places() const {

@@ -23,8 +23,7 @@ bool can_restart(const TcpConnections& connections) {
 }  // namespace
 
 const config::ObjectDescription& TcpConfig::description() {
-  constexpr double kLargestWindow_bytes = 1e15;
-  constexpr config::Range kWindows{.minimum = 1, .maximum = kLargestWindow_bytes};
+  constexpr config::Range kWindows{.minimum = 1, .maximum = kUnlimitedWindow_bytes};
   static const auto described =
       config::Description<TcpConfig>("tcp", "What TCP adds to transfers: headers, a window, and slow start.")
           .field("payload_share", &TcpConfig::payload_share,
@@ -34,7 +33,8 @@ const config::ObjectDescription& TcpConfig::description() {
                  "What a connection sends in the first round trip of slow start.",
                  {.dimension = config::Dimension::size, .range = kWindows})
           .field("max_window", &TcpConfig::max_window_bytes,
-                 "The most that a connection sends in one round trip. If the share p of the packets is lost, set it "
+                 "The most that a connection sends in one round trip. Default: 3 MB, or no limit if the config "
+                 "states no latency. If the share p of the packets is lost, set it "
                  "to 1.22 × 1460 B / √p (Mathis et al. 1997)."
                  R"( Example: "network": {"tcp": {"max_window": "17.8 kB")"
                  R"( /* 1.22 * 1460 B / sqrt(p), for p = 1 % */}})",
@@ -50,7 +50,7 @@ const config::ObjectDescription& TcpConfig::description() {
           .check([](const TcpConfig& tcp, const config::ReportError& report_error) {
             constexpr double kOldDefault_bytes = 10e3;  // Configs of 0.5.0 may have limits down to its default.
             const bool is_default = tcp.initial_window_bytes == TcpConfig{}.initial_window_bytes;
-            if (tcp.max_window_bytes < (is_default ? kOldDefault_bytes : tcp.initial_window_bytes))
+            if (tcp.window_bytes() < (is_default ? kOldDefault_bytes : tcp.initial_window_bytes))
               report_error("max_window", R"(is below "initial_window"; expected at least as much)");
           });
   return described;
@@ -58,7 +58,7 @@ const config::ObjectDescription& TcpConfig::description() {
 
 double connection_rate_Bps(const TcpConfig& tcp, const TcpPath& path) {
   const double usable_Bps = tcp.payload_share * path.rate_Bps;
-  return path.latency_s > 0 ? std::min(usable_Bps, tcp.max_window_bytes / round_trip_s(path.latency_s)) : usable_Bps;
+  return path.latency_s > 0 ? std::min(usable_Bps, tcp.window_bytes() / round_trip_s(path.latency_s)) : usable_Bps;
 }
 
 bool starts_slowly(const TcpConnections& connections, std::size_t node, double latency_s) {
@@ -99,7 +99,7 @@ double restart_s(const TcpConfig& tcp, double bytes, const TcpPath& path, std::u
 
 TcpConfig side_by_side(TcpConfig tcp, std::uint32_t connections) {
   tcp.initial_window_bytes *= connections;
-  tcp.max_window_bytes *= connections;
+  tcp.max_window_bytes = tcp.window_bytes() * connections;
   return tcp;
 }
 
@@ -107,7 +107,7 @@ double slow_start_s(const TcpConfig& tcp, double bytes, const TcpPath& path) {
   constexpr double kSegment_bytes = 1448;
   const double segment = std::min(kSegment_bytes, tcp.initial_window_bytes);
   const double trip_s = round_trip_s(path.latency_s) + segment / path.rate_Bps;
-  const double full_window = std::min(path.rate_Bps * round_trip_s(path.latency_s) + segment, tcp.max_window_bytes);
+  const double full_window = std::min(path.rate_Bps * round_trip_s(path.latency_s) + segment, tcp.window_bytes());
   double trips = 0, sent = tcp.announces.value_or(false) ? -segment : 0, window = tcp.initial_window_bytes;
   while (window < std::min(bytes - sent, full_window)) {
     ++trips;

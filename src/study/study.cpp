@@ -179,8 +179,7 @@ class StudyLoop {
                                               .target_accuracy = options_.target_accuracy,
                                               .inputs = options_.inputs,
                                               .data = is_measured ? nullptr : &data_,
-                                              .strikes = &strikes,
-                                              .estimates_tcp = step_.estimates_tcp});
+                                              .strikes = &strikes});
       record.cost.wall_s = std::chrono::duration<double>(SteadyClock::now() - began).count();
       if (meter) {
         record.cost.cpu_s = meter->cpu_s();

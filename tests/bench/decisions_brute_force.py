@@ -44,7 +44,7 @@ def verification_settings(config, work):
 def transport_settings(config):
     """Returns settings that every design gets, because they only shorten transfers."""
     settings = {}
-    if "tcp" in config["network"]:
+    if config["network"].get("tcp") is not False:
         settings |= {"/network/tcp/max_window": "30 MB", "/network/tcp/slow_start": False}
     if loses_messages(config):
         settings["/faults/loss/retransmit"] = {"timeout": "1 s"}

@@ -51,7 +51,7 @@ def parts_of(simulator, config):
     full = simulator.with_defaults(config)
     network = full["network"]
     full["faults"]["loss"].pop("retransmit", None)
-    payload_share = network.pop("tcp", {}).get("payload_share")
+    payload_share = (network.pop("tcp", None) or {}).get("payload_share")
     place_of_hub = network["hub"].pop("node", None)
     shared = [network.pop("hub"), [region.pop("uplink", None) for region in network.get("regions", [])],
               [link.pop("bandwidth") for link in network.get("links", [])]]

@@ -50,7 +50,7 @@ def fetching(count: int) -> dict:
         "rounds": 1,
         "task": {"type": "synthetic", "shards_per_miner": CHUNKS_OF_A_MINER, **sizes},
         "miners": [{"count": count} | {key: {"type": "explicit", "values": values} for key, values in columns}],
-        "network": {"hub": {"bandwidth": count * HUB_BPS_FOR_A_MINER}},
+        "network": {"hub": {"bandwidth": count * HUB_BPS_FOR_A_MINER}, "tcp": False},
         "protocol": {"dispatch": {}},
     }
 

@@ -127,7 +127,7 @@ DELEGATORS = [{"to": "miners", "commission": 0.1, "delegators": [{"count": 3, "s
 
 LINEAR: dict[str, list[Change]] = {
     "star": [shards],
-    "tcp": [shards, {"network": {"tcp": {}}}],
+    "plain-fluids": [shards, {"network": {"tcp": False}}],
     "regions": [shards, regions(4)],
     "uplinks": [shards, UPLINKS],
     "uplinks-loss": [shards, UPLINKS, LOSS],

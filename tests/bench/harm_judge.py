@@ -19,7 +19,7 @@ OUTCOMES = {"lost work": (0.01, "is lost", True), "unpaid honest miners": (0.05,
             "cheats' pay": (0.03, "cheat|attacker", False), "forged rounds": (0.02, "forge", False),
             "wrong work": (0.005, "error rate|is wrong", False), "attack's success": (0.03, "attack", False)}
 # The line names these warnings in other words. The last two say only that faster rounds make a run shorter.
-NAMED_WARNINGS = {"tcp": "TCP", "idle_miners": "idle", "unusual_outages": "", "missed_fault": ""}
+NAMED_WARNINGS = {"idle_miners": "idle", "unusual_outages": "", "missed_fault": ""}
 CHECKS = "slower outcome brittle".split()
 FIRST_SEEDS, ALL_SEEDS = 3, 12
 

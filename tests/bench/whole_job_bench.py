@@ -35,7 +35,11 @@ def network(miners: int) -> dict:
         "rounds": 1,
         "task": {"type": "synthetic", "shards_per_miner": 20, "shard_work": 1e9, "shard_size": 1e4, "result_size": 1e5},
         "miners": [{"count": miners, "stake": stake, "speed": speed}],
-        "network": {"hub": {"bandwidth": miners * 1e6}, "link": {"bandwidth": "100 Mbit/s", "latency": "20 ms"}},
+        "network": {
+            "hub": {"bandwidth": miners * 1e6},
+            "link": {"bandwidth": "100 Mbit/s", "latency": "20 ms"},
+            "tcp": False,
+        },
         "protocol": {"dispatch": {"queue": "guided"}},
     }
 

@@ -16,9 +16,7 @@ namespace {
 
 using small_network::Changes;
 using small_network::operator+;  // NOLINT(misc-unused-using-decls)
-using testing::ElementsAre;
 using testing::HasSubstr;
-using testing::IsEmpty;
 
 // A message of 100 kB takes 0.1 s on a link, whose round trip takes 0.1 s too. The hub is no limit.
 ExperimentConfig config_with(const Changes& changes) {
@@ -26,7 +24,8 @@ ExperimentConfig config_with(const Changes& changes) {
   for (const std::string& change : changes) overrides.push_back(config::Override::parse(change));
   return read_config_text(R"({"seed": 1, "rounds": 2, "miners": [{"count": 4}], "runtime": {"threads": 1},
       "task": {"type": "timing", "parameters": 25000, "step_time": "1 s"},
-      "network": {"hub": {"bandwidth": "1000000 Gbit/s"}, "link": {"bandwidth": "8 Mbit/s", "latency": "50 ms"}}})",
+      "network": {"hub": {"bandwidth": "1000000 Gbit/s"}, "link": {"bandwidth": "8 Mbit/s", "latency": "50 ms"},
+                  "tcp": false}})",
                           "tcp.json", ".", overrides);
 }
 
@@ -174,7 +173,7 @@ TEST(Rings, HaveOptionsThatOtherExchangesRefuse) {
 
 TEST(Servers, MultiplyTheCapacityOfTheHub) {
   const Changes crowd{"/miners/0/count=1000", "/task/parameters=2500000", "/task/step_time=2 s",
-                      R"(/network={"hub": {"bandwidth": "1 Gbit/s"}})"};
+                      R"(/network={"hub": {"bandwidth": "1 Gbit/s"}, "tcp": false})"};
   EXPECT_NEAR(round_s(crowd), 162.04, kClose_s);
   const Summary eight = simulate(config_with(crowd + Changes{"/network/hub/servers=8"})).summary;
   EXPECT_NEAR(eight.virtual_time_s, 2 * 22.04, kClose_s);
@@ -193,32 +192,9 @@ TEST(Servers, HaveAWindowEach) {
               kClose_s);
 }
 
-std::vector<std::string> warnings_with(const Changes& changes) {
-  return simulate(config_with(changes)).summary.warnings;
-}
-
-TEST(MissingTcp, IsReportedWithTheChangeThatARunWithItShows) {
-  for (const Changes& changes :
-       {Changes{}, Changes{"/miners/0/count=3000", "/network/hub/bandwidth=20 Gbit/s"}, Changes{"/exchange=all_gather"},
-        Changes{"/exchange=gossip"}, Changes{"/miners/0/count=600", R"(/exchange={"type": "tree", "fan_in": 10})"},
-        small_network::asynchronous(4),
-        Changes{R"(/miners=[{"count": 1000, "latency": "1 ms"}, {"count": 1}, {"count": 1000, "latency": "1 ms"}])"}}) {
-    const std::vector<std::string> warnings = warnings_with(changes);
-    ASSERT_THAT(warnings, ElementsAre(HasSubstr(R"(add "tcp": {} to /network)"))) << testing::PrintToString(changes);
-    const double percent = std::stod(warnings.front().substr(warnings.front().find_first_of("0123456789")));
-    EXPECT_NEAR(percent, 100 * (round_s(changes + Changes{"/network/tcp={}"}) / round_s(changes) - 1), 1.5);
-  }
-}
-
-TEST(MissingTcp, IsTheOnlyCaseInWhichSlowStartIsNotModelled) {
+TEST(PlainFluids, AreTheOnlyCaseInWhichSlowStartIsNotModelled) {
   EXPECT_THAT(simulate(config_with({})).summary.not_modelled.front(), HasSubstr("slow start"));
   EXPECT_THAT(simulate(config_with({"/network/tcp={}"})).summary.not_modelled.front(), HasSubstr("TCP's losses"));
-}
-
-TEST(MissingTcp, IsNotReportedIfItWouldChangeLittle) {
-  for (const char* change : {"/network/tcp={}", "/task/step_time=10 s", "/task/step_time=0.05 s",
-                             "/network/link/latency=1 ms", "/protocol/deadline=1.35 s", "/exchange/overlap/steps=1"})
-    EXPECT_THAT(warnings_with({change}), IsEmpty()) << change;
 }
 
 }  // namespace

@@ -18,6 +18,7 @@ using testing::ElementsAre;
 std::unique_ptr<Network> star(double hub_bps, const std::vector<double>& latency_s,
                               const std::vector<double>& bandwidth_bps) {
   Star::Options options;
+  options.tcp.reset();
   options.hub.bandwidth_bps = hub_bps;
   return Star(options).build({latency_s, bandwidth_bps});
 }
@@ -163,6 +164,7 @@ TEST(Star, EqualsTheGeneralModelOnTheSamePlatform) {
     for (double& latency_s : links.latency_s) latency_s = seconds(duration_from_seconds(latency_s));
     const auto transfers = random_transfers(1 + 60 * key, kNodes, key);
     Star::Options options;
+    options.tcp.reset();
     options.hub.bandwidth_bps = key % 2 == 0 ? 2e8 : 1e10;
     if (key % 4 == 2) options.hub.download_bps = 1.5e8;
     if (key % 3 == 2)

@@ -76,6 +76,7 @@ TEST(Regions, EqualAStarWhenOnlyTheHubIsShared) {
   const Links own = random_links(kNodes, 21);
   const auto transfers = random_transfers(2000, kNodes, 22);
   Star::Options star;
+  star.tcp.reset();
   star.hub.bandwidth_bps = 5e7;
   const auto expected = run_whole(*Star(star).build(own.columns()), transfers);
   const auto wide = model(R"({"type": "regions", "hub": {"bandwidth": "50 Mbit/s"},

@@ -69,6 +69,7 @@ TEST(TreeHops, FreeLinksAndRepeatedBatchesHaveTheTimesOfANewStar) {
     const TreeShape shape{setup.options, std::vector<std::uint64_t>{kMiners}};
     TreeHops hops{setup, shape, std::vector<std::uint32_t>(kMiners)};
     Star::Options star;
+    star.tcp.reset();
     star.hub.bandwidth_bps = parent_bps;
     for (int round = 0; round < 12; ++round) {
       for (VirtualTime& start : transfers.starts) start = later(start, Duration{1'234'567'890'123});

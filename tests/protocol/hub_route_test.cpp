@@ -50,7 +50,8 @@ double arrival_s(ActorId source, ActorId target, Path path, std::optional<double
   Population nodes;
   nodes.latency_s.assign(2, 0.02);
   nodes.bandwidth_bps.assign(2, 8e6);
-  const auto links = network::Star{{}}.build({.latency_s = nodes.latency_s, .bandwidth_bps = nodes.bandwidth_bps});
+  const auto links = network::Star{{.hub = {}, .link = {}, .tcp = std::nullopt}}.build(
+      {.latency_s = nodes.latency_s, .bandwidth_bps = nodes.bandwidth_bps});
   NetworkTransport plain{*links};
   const std::vector<std::uint32_t> groups(2);
   const std::vector<std::string> names{"all"};

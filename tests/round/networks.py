@@ -208,7 +208,7 @@ def config_of(network: Network) -> dict[str, Any]:
             }
             for index, miner in enumerate(network.miners)
         ],
-        "network": {"hub": {"bandwidth": network.hub.bandwidth_bps}},
+        "network": {"hub": {"bandwidth": network.hub.bandwidth_bps}, "tcp": False},
         "protocol": {"replication": {"copies": network.copies}, "reassign": network.reassign},
         "faults": {"churn": churn_of(network)},
         "runtime": {"threads": 1},

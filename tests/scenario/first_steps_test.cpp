@@ -49,7 +49,6 @@ TEST(FirstSteps, EveryListedConfigIsValidInAnotherFolderOrSaysHowToGetItsData) {
     }
     const Outcome read = run_program({"explain", folder.write("my.json", made.out)});
     EXPECT_EQ(read.status, 0) << name << ": " << read.err;
-    EXPECT_EQ(read.out.find("/network/tcp/") != std::string::npos, json::parse(made.out).contains("miners")) << name;
   }
   EXPECT_GT(count, 1);
   EXPECT_EQ(run_program({"run", folder.write("my.json", run_program({"new"}).out), "--rounds", "1", "--out",

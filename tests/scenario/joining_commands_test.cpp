@@ -166,7 +166,7 @@ TEST_F(JoiningCommands, InspectProposesOnlyWhatFits) {
     return run_program({"inspect", write("rows.csv", table(form)), "--label", label}).out;
   };
   EXPECT_THAT(proposed("{1},{2},{4}", "died"), AllOf(Not(HasSubstr("compare")), HasSubstr("threshold")));
-  EXPECT_THAT(proposed(kAllColumns, "sex"), AllOf(HasSubstr("compare"), Not(HasSubstr("threshold")), HasSubstr("tcp")));
+  EXPECT_THAT(proposed(kAllColumns, "sex"), AllOf(HasSubstr("compare"), Not(HasSubstr("threshold"))));
 }
 
 TEST_F(JoiningCommands, AKillDuringTheComparisonLeavesNoTrace) {

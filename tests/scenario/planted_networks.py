@@ -94,7 +94,6 @@ FEW_PLANTED = {
     "attackers' pay": PLAIN | miners(behavior="free_rider"),
     "no rule is safe": LEARNING | miners(4, behavior="sign_flip"),
     "miners delivered no work": PLAIN | protocol(deadline="0.1 s"),
-    "with TCP": TIMING | network(link={"bandwidth": "1 Gbit/s", "latency": "40 ms"}),
     ("cores (under", "at the median `speed`"): TIMING | miners(6, cores=8, speed=4e9),
     ("capacity has no effect", "confirmed has no effect"): PLAIN | miners(capacity=1, confirmed=1),
     ("only honest miners clip", "cover the miners' pay"): LEARNING

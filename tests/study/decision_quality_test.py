@@ -101,7 +101,7 @@ class KindsOfChanges(YardstickCase):
             (ring, "/task/shards", 200, "settings"),
             (ring, "/exchange/compression", [{"type": "quantize", "bits": 8}], "job"),
             (tcp, "/network/tcp/slow_start", False, "settings"),
-            (tcp, "/network/tcp", None, "machines"),
+            (tcp, "/network/tcp", False, "machines"),
             (loss, "/faults/loss/retransmit", {}, "settings"),
             (loss, "/faults/loss/rate", 0, "machines"),
             (majority, "/protocol/pieces", True, "settings"),

@@ -156,16 +156,6 @@ class Decisions(Case):
         self.call("run", "out/decision-hardware.json", "--out", "run")
         self.assertEqual(self.read("run/summary.json")["tree"]["aggregators"], 2 * named)
 
-    def test_a_line_says_what_tcp_changes_in_its_own_design(self):
-        # The full link of the coordinator hides TCP's slow start, until more servers remove that limit.
-        far = {**STAR, "network": {**STAR["network"], "link": {"bandwidth": "1 Gbit/s", "latency": "100 ms"}}}
-        as_written, _, with_hardware = self.on(far, "scale", "--nodes", "400").partition("With more hardware")
-        self.assertNotIn("with tcp", as_written.partition("With a trade-off")[0].lower())
-        said_s = float(re.search(r"With TCP, it takes ([\d.]+) s\.", with_hardware)[1])
-        self.call("run", "out/decision-hardware.json", "--set", "/network/tcp={}", "--out", "run")
-        self.assertAlmostEqual(said_s, self.read("run/summary.json")["round_s"], delta=0.05)
-        self.assertNotIn("With TCP", self.on(far, "scale", "--nodes", "400", "--set", "/network/tcp={}"))
-
     def test_only_the_first_seed_of_a_size_runs_alone(self):
         self.on(STAR, "scale", "--nodes", "25,100", "--no-advice", "--repetitions", "3", "--threads", "2")
         self.assertEqual([row["shared_machine"] for row in self.rows("out/times.csv")], ["0", "1", "1"] * 2)

@@ -109,12 +109,7 @@ class TimeLimits(Case):
     def test_a_fitted_limit_leaves_time_for_tcp(self):
         self.scale(self.far_network("1 h", SILENT), "16")
         self.assertIn("/consensus/rating_deadline", self.decided()["set"], self.said)
-        self.assertEqual(self.summary(self.decision(), "--set=/network/tcp={}")["consensus"]["missed_ratings"], 0, self.said)
-
-    def test_ratings_that_only_tcp_makes_late_are_named(self):
-        miners = [{"count": 16, "stake": {"type": "lognormal", "median": 5, "sigma": 1}}]
-        self.scale(self.far_network("35 s") | {"miners": miners}, "16")
-        self.assertRegex(self.said, r"With TCP, it takes [\d.]+ s, and 100 % of the ratings come too late")
+        self.assertEqual(self.summary(self.decision())["consensus"]["missed_ratings"], 0, self.said)
 
     def scale_votes(self, keys, has_ratings, **network):
         """The keys of the votes stand in `quorum` beside ratings, and otherwise in `consensus` itself."""

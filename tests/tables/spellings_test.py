@@ -56,9 +56,9 @@ class Spellings(InFolder):
                 self.assertNotEqual(self.explained(written), self.explained())
 
     def test_false_leaves_out_a_section(self):
-        without = self.explained("/network/tcp={}", "/network/tcp=null")
-        self.assertEqual(self.explained("/network/tcp={}", "/network/tcp=false"), without)
-        self.assertNotEqual(self.explained("/network/tcp={}"), without)
+        without = self.explained("/protocol/dispatch={}", "/protocol/dispatch=null")
+        self.assertEqual(self.explained("/protocol/dispatch={}", "/protocol/dispatch=false"), without)
+        self.assertNotEqual(self.explained("/protocol/dispatch={}"), without)
 
     def test_two_meanings_are_refused_with_both(self):
         for change, remedy in {

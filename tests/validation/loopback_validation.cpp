@@ -28,6 +28,7 @@ double goodput_bps(const LinkShape& shape) {
 
 std::vector<double> simulate(const LinkShape& shape, const Run& run) {
   network::Star::Options options;
+  options.tcp.reset();  // The goodput already leaves the headers out.
   options.hub.bandwidth_bps = goodput_bps(shape);
   const std::vector<double> latency_s(run.bytes.size(), run.delay_s), bandwidth_bps(run.bytes.size(), 1e12);
   const auto star = network::Star(options).build({.latency_s = latency_s, .bandwidth_bps = bandwidth_bps});

@@ -29,9 +29,7 @@ namespace {
 struct Point {
   std::string kind;
   double measured_s = 0, plain_s = 0, tcp_s = 0;
-  double usual_tcp_s = 0;  // without the announcements of gloo
   double compute_s = 0;
-  bool warns = false;  // The run without TCP says that TCP matters.
 
   [[nodiscard]] double error(double Point::*time_s) const { return this->*time_s / measured_s - 1; }
 };
@@ -67,15 +65,12 @@ Point simulate_row(const config::TableReader& table) {
       exchange_of(point.kind), number("hub_Mbit_s"), number("link_Mbit_s"), number("latency_ms"));
   auto changes = point.kind == "sampled sockets" ? one_client(number("bytes")) : std::vector<config::Override>{};
   const auto run = [&] { return simulate(read_config_text(text, "point", ".", changes)).summary; };
-  const Summary plain = run();
-  changes.push_back(config::Override::parse("/network/tcp={}"));
-  Summary tcp = run();
-  point.usual_tcp_s = tcp.virtual_time_s / kRounds - point.compute_s;
-  changes.push_back(config::Override::parse("/network/tcp/announces=true"));
-  if (!point.kind.ends_with("sockets") && point.kind != "continents") tcp = run();
-  point.plain_s = plain.virtual_time_s / kRounds - point.compute_s;
+  const bool is_gloo = !point.kind.ends_with("sockets") && point.kind != "continents";
+  if (is_gloo) changes.push_back(config::Override::parse("/network/tcp/announces=true"));
+  const Summary tcp = run();
+  changes.push_back(config::Override::parse("/network/tcp=false"));
+  point.plain_s = run().virtual_time_s / kRounds - point.compute_s;
   point.tcp_s = tcp.virtual_time_s / kRounds - point.compute_s;
-  point.warns = warns_of_time(plain);
   EXPECT_FALSE(warns_of_time(tcp));
   return point;
 }
@@ -102,7 +97,7 @@ void print_errors(const std::string& kind, const std::vector<Point>& points) {
              100 * statistics::median(absolute_errors(points, &Point::tcp_s)), worst.tcp_s, worst.measured_s);
 }
 
-TEST(MeasuredTransfers, AreMetWithTcp) {
+TEST(MeasuredTransfers, AreMetByDefault) {
   const std::vector<Point> points = simulate_all();
   ASSERT_EQ(points.size(), 47U);
   std::map<std::string, std::vector<Point>> kinds;
@@ -114,14 +109,13 @@ TEST(MeasuredTransfers, AreMetWithTcp) {
   EXPECT_LE(statistics::median(errors), 0.03);
   EXPECT_LE(statistics::median(std::span{errors}.first(27)), 0.03) << "without the plain sockets";
   EXPECT_LE(std::ranges::max(std::span{errors}.subspan(27)), 0.06);
-  EXPECT_GE(5 * std::ranges::count_if(errors, [](double error) { return error <= 0.1; }), 4 * std::ssize(errors));
+  const auto is_close = [](double error) { return error <= 0.1; };
+  const auto close = std::ranges::count_if(errors, is_close);
+  fmt::print("{} of {} points are within 10 %\n", close, errors.size());
+  // The first 27 points are half of a set of 54, of which 46 are within 10 %.
+  EXPECT_GE(std::ranges::count_if(std::span{errors}.first(27), is_close), 25);
+  EXPECT_GE(close, 45);
   EXPECT_LE(std::ranges::max(errors), 0.45);
-}
-
-TEST(MeasuredTransfers, WarnExactlyIfTcpChangesTheTimeByATenth) {
-  for (const Point& point : simulate_all())
-    EXPECT_EQ(point.warns, std::abs(point.usual_tcp_s - point.plain_s) > 0.1 * (point.plain_s + point.compute_s))
-        << point.kind << ", measured " << point.measured_s;
 }
 
 }  // namespace

@@ -178,7 +178,7 @@ def main(program: str) -> int:
         except NotAllowedError as error:
             print(f"skipped: {error}")
             return SKIPPED
-        tcp_s, plain_s = simulate_s(program, case, {"tcp": {}}), simulate_s(program, case, {})
+        tcp_s, plain_s = simulate_s(program, case, {}), simulate_s(program, case, {"tcp": False})
         print(
             f"{case.size // 1000:5} kB, {case.megabits:2} Mbit/s, {case.latency_ms} ms, {case.work_s} s of work, "
             f"one of {case.miners}: "

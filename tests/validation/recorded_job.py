@@ -17,10 +17,10 @@ def simulated_s(
     config = {
         "seed": 1,
         "rounds": 1,
-        "task": {"type": "synthetic", "shard_time": times, "shard_size": 0, "result_size": 0},
+        "task": {"type": "synthetic", "shard_time": times, "result_size": 0},
         "miners": [{"cores": count} for count in cores],
         "network": {"link": {"latency": latency_s}},
-        "protocol": {"dispatch": {"queue": "shared", "per_core": True, "prefetch": prefetch}},
+        "protocol": {"dispatch": {"queue": "shared", "prefetch": prefetch}},
     }
     with tempfile.TemporaryDirectory() as scratch:
         file, folder = Path(scratch, "network.json"), Path(scratch, "run")

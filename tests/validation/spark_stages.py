@@ -2,18 +2,21 @@
 """Predicts stages of real Spark jobs from the times of their tasks, with nothing fitted (docs/reference/validation.md).
 
 The file is a JSON list. Each stage has "cores" (of each executor), "task_s" (in the order of the tasks) and
-"measured_s" (from the first launch to the last finish). The script prints a Markdown table.
+"measured_s" (from the first launch to the last finish). The script prints a Markdown table. It fails unless the
+recorded times predict at least 28 of 30 stages within 10 %.
 """
 
 import argparse
 import json
 import statistics
+import sys
 from pathlib import Path
 
 from recorded_job import equalised, simulated_s
 
 LATENCY_S = 0.002
 TOLERANCE = 0.1
+MIN_SHARE_WITHIN = 28 / 30
 
 
 def print_row(label: str, errors: list[float]) -> None:
@@ -33,8 +36,12 @@ if __name__ == "__main__":
     stages = json.loads(options.stages.read_text())
     print("| each task takes | within 10 % | median error | largest error |")
     print("| --- | ---: | ---: | ---: |")
+    errors = {}
     for name, lengths in (("its recorded time", list), ("the mean time", equalised)):
         times_s = [
             simulated_s(options.program, lengths(stage["task_s"]), stage["cores"], LATENCY_S) for stage in stages
         ]
-        print_row(name, [time_s / stage["measured_s"] - 1 for time_s, stage in zip(times_s, stages, strict=True)])
+        errors[name] = [time_s / stage["measured_s"] - 1 for time_s, stage in zip(times_s, stages, strict=True)]
+        print_row(name, errors[name])
+    if statistics.fmean(abs(error) <= TOLERANCE for error in errors["its recorded time"]) < MIN_SHARE_WITHIN:
+        sys.exit("Too few stages are within 10 %.")

@@ -48,7 +48,7 @@ def predict(program: Path, given: dict[str, Any], folder: Path) -> Case:
         warns = any(WARNING in warning for warning in summary.get("warnings", []))
         return Prediction(summary["round_s"] / measured_s - 1, summary["lost_share"], warns)
 
-    return Case(given["name"], measured_s, given["lost_share"], run(), run("--set=/network/tcp={}"))
+    return Case(given["name"], measured_s, given["lost_share"], run("--set=/network/tcp=false"), run())
 
 
 def tables(cases: list[Case], listed: list[Case]) -> str:

@@ -62,7 +62,6 @@ struct SimulateOptions {
   /// Whether a mistake of a user's member always throws MemberError, instead of keeping the finished rounds.
   bool throws_member_errors = false;
   network::FaultStrikes* strikes = nullptr;  ///< for studies: learns which faults strike the main run
-  bool estimates_tcp = true;                 ///< false: no warning says what TCP would change, which saves time
 };
 
 /// Runs the config. With the virtual clock, the result depends only on the config, except for measured real times. Uses

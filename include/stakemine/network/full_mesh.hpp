@@ -55,14 +55,14 @@ class FullMesh final : public NetworkModel {
  public:
   struct Options {
     HubConfig hub;
-    LinkConfig link{.bandwidth_bps = {100e6}, .upload_bps = {}, .download_bps = {}, .latency_s = {0.0}, .jitter_s = {}};
+    WrittenLink link;
     config::Choice<PairLatency> paths = PairLatency::family().choose("coordinates");
-    std::optional<TcpConfig> tcp{};
+    std::optional<TcpConfig> tcp = TcpConfig{};  ///< absent: transfers are plain fluids
     static const config::ObjectDescription& description();
   };
-  explicit FullMesh(const Options& options) : options_(options) {}
+  explicit FullMesh(const Options& options);
 
-  [[nodiscard]] const LinkConfig& link() const override { return options_.link; }
+  [[nodiscard]] const LinkConfig& link() const override { return link_; }
   [[nodiscard]] const TcpConfig* tcp() const override { return options_.tcp ? &*options_.tcp : nullptr; }
   [[nodiscard]] std::uint32_t servers() const override { return options_.hub.servers.value_or(1); }
 
@@ -70,6 +70,7 @@ class FullMesh final : public NetworkModel {
   [[nodiscard]] std::unique_ptr<Network> do_build(const LinkColumns& links) const override;
 
   Options options_;
+  LinkConfig link_;
 };
 
 }  // namespace stakemine::network

@@ -51,17 +51,18 @@ class Graph final : public NetworkModel {
  public:
   struct Options {
     GraphHubConfig hub;
-    LinkConfig link;
+    WrittenLink link;
     std::vector<GraphNodeConfig> nodes;  ///< empty: one node with all miners
     std::vector<GraphLinkConfig> links;
     std::vector<GraphRouteConfig> routes;
-    std::optional<TcpConfig> tcp{};
+    std::optional<TcpConfig> tcp = TcpConfig{};  ///< absent: transfers are plain fluids
     std::optional<TopologyConfig> topology{};  ///< adds its nodes and links to those above
     static const config::ObjectDescription& description();
   };
-  explicit Graph(const Options& options) : options_(options) {}
+  explicit Graph(const Options& options);
 
-  [[nodiscard]] const LinkConfig& link() const override { return options_.link; }
+  [[nodiscard]] const LinkConfig& link() const override { return link_; }
+  [[nodiscard]] bool states_latency() const override;
   [[nodiscard]] bool supports_rings() const override { return false; }
   [[nodiscard]] const TcpConfig* tcp() const override { return options_.tcp ? &*options_.tcp : nullptr; }
   [[nodiscard]] std::uint32_t servers() const override { return options_.hub.servers.value_or(1); }
@@ -72,6 +73,7 @@ class Graph final : public NetworkModel {
   [[nodiscard]] std::unique_ptr<Network> do_build(const LinkColumns& links) const override;
 
   Options options_;
+  LinkConfig link_;
 };
 
 }  // namespace stakemine::network

@@ -31,13 +31,31 @@ struct HubConfig {
   void serialize(Archive& archive) { archive(bandwidth_bps, upload_bps, download_bps, servers); }
 };
 
-/// The link of every node: fixed values, or distributions over the nodes.
+/// The link of every node: fixed values, or distributions over the nodes. The defaults are the assumed values.
 struct LinkConfig {
   config::Quantity bandwidth_bps{100e6};                     ///< in each direction, > 0
   std::optional<config::Quantity> upload_bps, download_bps;  ///< replace the bandwidth from and to the node, > 0
   config::Quantity latency_s{0.020};                         ///< one way, ≥ 0
   std::optional<config::Quantity> jitter_s;  ///< extra latency of each message, ≥ 0, drawn per message
   static const config::ObjectDescription& description();
+};
+
+/// The bandwidth of a link that limits nothing.
+inline constexpr double kUnlimited_bps = 1e15;
+
+/// The quantities that a network model states for the paths between its nodes.
+struct StatedByPaths {
+  bool latency = false;
+  bool bandwidth = false;
+};
+
+/// The section "link" of the built-in models, as the user wrote it. The members are those of LinkConfig.
+struct WrittenLink {
+  std::optional<config::Quantity> bandwidth_bps{}, upload_bps{}, download_bps{}, latency_s{}, jitter_s{};
+  static const config::ObjectDescription& description();
+
+  /// Fills in what is absent. A quantity that the paths state costs nothing, and any other has its assumed value.
+  [[nodiscard]] LinkConfig with_defaults(StatedByPaths stated) const;
 };
 
 /// Links of the nodes, [nodes], after all distributions have been drawn.
@@ -71,6 +89,8 @@ class NetworkModel {
   [[nodiscard]] virtual const LinkConfig& link() const = 0;
   /// Null if transfers are plain fluids.
   [[nodiscard]] virtual const TcpConfig* tcp() const { return nullptr; }
+  /// False if the model's options state no latency at all, so that the one of link() is only assumed.
+  [[nodiscard]] virtual bool states_latency() const { return true; }
   /// The number of parameter servers.
   [[nodiscard]] virtual std::uint32_t servers() const { return 1; }
   /// Whether the model can carry messages from miner to miner, and between the aggregators of a tree.

@@ -30,16 +30,17 @@ class Regions final : public NetworkModel {
  public:
   struct Options {
     RegionHubConfig hub;
-    LinkConfig link;
+    WrittenLink link;
     std::vector<RegionConfig> regions;  ///< empty: one region with all nodes
     RegionMatrix latency_s;             ///< in one direction, ≥ 0; empty: 0. RegionPairs reads all its forms.
     std::optional<RegionMatrix> bandwidth_bps{};  ///< limits each node's transfers, > 0; absent: no limits
-    std::optional<TcpConfig> tcp{};
+    std::optional<TcpConfig> tcp = TcpConfig{};  ///< absent: transfers are plain fluids
     static const config::ObjectDescription& description();
   };
-  explicit Regions(const Options& options) : options_(options) {}
+  explicit Regions(const Options& options);
 
-  [[nodiscard]] const LinkConfig& link() const override { return options_.link; }
+  [[nodiscard]] const LinkConfig& link() const override { return link_; }
+  [[nodiscard]] bool states_latency() const override;
   [[nodiscard]] bool supports_trees() const override { return true; }
   [[nodiscard]] const TcpConfig* tcp() const override { return options_.tcp ? &*options_.tcp : nullptr; }
   [[nodiscard]] std::uint32_t servers() const override { return options_.hub.servers.value_or(1); }
@@ -50,6 +51,7 @@ class Regions final : public NetworkModel {
   [[nodiscard]] std::unique_ptr<Network> do_build(const LinkColumns& links) const override;
 
   Options options_;
+  LinkConfig link_;
 };
 
 /// The latency and the limit of a transfer between two regions, which are indices into the options' list.

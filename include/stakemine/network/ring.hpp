@@ -28,8 +28,4 @@ namespace stakemine::network {
   return (rules.adds_up ? 2 : 1) * (miners - 1);
 }
 
-/// When a ring of `size` miners is done, if it goes at the pace of the slowest hop of this sample of them, after the
-/// last one is ready. It is exact for equal miners. O(sample).
-[[nodiscard]] double estimate_ring_s(const Exchange& sample, std::uint64_t size, RingRules rules);
-
 }  // namespace stakemine::network

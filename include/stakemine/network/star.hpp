@@ -17,13 +17,14 @@ class Star final : public NetworkModel {
  public:
   struct Options {
     HubConfig hub;
-    LinkConfig link;
-    std::optional<TcpConfig> tcp{};
+    WrittenLink link;
+    std::optional<TcpConfig> tcp = TcpConfig{};  ///< absent: transfers are plain fluids
     static const config::ObjectDescription& description();
   };
-  explicit Star(const Options& options) : options_(options) {}
+  explicit Star(const Options& options);
 
-  [[nodiscard]] const LinkConfig& link() const override { return options_.link; }
+  [[nodiscard]] const LinkConfig& link() const override { return link_; }
+  [[nodiscard]] bool states_latency() const override;
   [[nodiscard]] bool supports_trees() const override { return true; }
   [[nodiscard]] const TcpConfig* tcp() const override { return options_.tcp ? &*options_.tcp : nullptr; }
   [[nodiscard]] std::uint32_t servers() const override { return options_.hub.servers.value_or(1); }
@@ -32,6 +33,7 @@ class Star final : public NetworkModel {
   [[nodiscard]] std::unique_ptr<Network> do_build(const LinkColumns& links) const override;
 
   Options options_;
+  LinkConfig link_;
 };
 
 }  // namespace stakemine::network

@@ -10,13 +10,19 @@
 
 namespace stakemine::network {
 
+/// The largest window of a host with usual settings, and a window that limits no link.
+inline constexpr double kUsualWindow_bytes = 3e6, kUnlimitedWindow_bytes = 1e15;
+
 struct TcpConfig {
-  double payload_share = 0.956;         ///< in [0.01, 1]: what headers leave of every bandwidth
-  double initial_window_bytes = 14480;  ///< ≥ 1; Linux begins with ten segments of 1,448 bytes
-  double max_window_bytes = 3e6;        ///< ≥ initial_window_bytes
-  bool slow_start = true;               ///< whether a connection starts slowly again after a pause
-  std::optional<bool> announces{};      ///< whether a small packet precedes each message; default: false
+  double payload_share = 0.956;              ///< in [0.01, 1]: what headers leave of every bandwidth
+  double initial_window_bytes = 14480;       ///< ≥ 1; Linux begins with ten segments of 1,448 bytes
+  std::optional<double> max_window_bytes{};  ///< ≥ initial_window_bytes; absent: it depends on the config's latencies
+  bool slow_start = true;                    ///< whether a connection starts slowly again after a pause
+  std::optional<bool> announces{};           ///< whether a small packet precedes each message; default: false
   static const config::ObjectDescription& description();
+
+  /// The most that a connection sends in one round trip.
+  [[nodiscard]] double window_bytes() const { return max_window_bytes.value_or(kUsualWindow_bytes); }
 };
 
 /// The sizes of the two messages of a node in a usual round.

@@ -18,7 +18,7 @@ namespace stakemine::report {
 /// \throws RunError if the folder is missing.
 [[nodiscard]] std::vector<config::ShippedConfig> shipped_configs(const std::string& folder);
 
-/// The text of a shipped config, with absolute paths, so that it runs from any folder. A network gets TCP.
+/// The text of a shipped config, with absolute paths, so that it runs from any folder.
 /// \throws UserError if there is no such config, or if its data are missing.
 [[nodiscard]] std::string shipped_config_text(std::string_view name, const std::string& folder);
 

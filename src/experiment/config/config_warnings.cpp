@@ -254,8 +254,11 @@ void warn_of_overridden_link(const ExperimentConfig& config, Warnings& warnings)
   const auto has_upload = [](const MinerGroup& group) { return group.bandwidth || group.upload; };
   const auto has_download = [](const MinerGroup& group) { return group.bandwidth || group.download; };
   const auto has_both = [&](const MinerGroup& group) { return has_upload(group) && has_download(group); };
-  if (differs(link.latency_s, usual.latency_s)) warn("latency", has_latency, has_latency);
-  if (differs(link.bandwidth_bps, usual.bandwidth_bps)) warn("bandwidth", has_both, has_bandwidth);
+  const network::LinkConfig costless = network::WrittenLink{}.with_defaults({.latency = true, .bandwidth = true});
+  if (differs(link.latency_s, usual.latency_s) && differs(link.latency_s, costless.latency_s))
+    warn("latency", has_latency, has_latency);
+  if (differs(link.bandwidth_bps, usual.bandwidth_bps) && differs(link.bandwidth_bps, costless.bandwidth_bps))
+    warn("bandwidth", has_both, has_bandwidth);
   if (link.upload_bps) warn("upload", has_upload, has_bandwidth);
   if (link.download_bps) warn("download", has_download, has_bandwidth);
 }

@@ -79,6 +79,9 @@ struct NetworkRun : protocol::RunOutcome {
 };
 /// [miners + validators] the region or place of each; empty if the network has none.
 [[nodiscard]] std::vector<std::uint32_t> places_of_nodes(const Network& network);
+/// Builds idle links between the config's hub and all nodes, whatever the exchange is.
+[[nodiscard]] std::unique_ptr<network::Network> build_links_to_hub(const Network& network,
+                                                                   const network::TcpConnections& tcp);
 /// Returns Summary::warnings.
 [[nodiscard]] Warnings find_warnings(const Network& network, const NetworkRun& run, const protocol::Workload& workload);
 /// Builds the options of the payroll. \param reward must outlive the result.

@@ -37,7 +37,6 @@
 #include "experiment/summary/long_shards.hpp"
 #include "experiment/summary/places.hpp"
 #include "experiment/summary/shared_links.hpp"
-#include "experiment/summary/tcp_effect.hpp"
 #include "experiment/summary/warning_kinds.hpp"
 #include "network/changing_hub.hpp"
 
@@ -281,6 +280,10 @@ void check_end(NetworkRun& run, Round rounds) {
 
 }  // namespace
 
+std::unique_ptr<network::Network> build_links_to_hub(const Network& network, const network::TcpConnections& tcp) {
+  return build_links_with(nullptr, network, tcp);
+}
+
 std::vector<std::uint32_t> places_of_nodes(const Network& network) {
   if (network.model->places().empty()) return {};
   const NodeColumns nodes{network.population};
@@ -447,7 +450,6 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   run.has_work = run.work_flops > 0 || parts.workload->flops(0, {.first = 0, .count = parts.workload->shards()}) > 0;
   run.lengths = report_lengths(population, parts.workload->lengths());
   run.warnings = find_warnings(network, run, *parts.workload);
-  if (options.estimates_tcp) add_warning(run.warnings, "tcp", missing_tcp_warning(network, run, *parts.workload));
   add_warning(run.warnings, "hub_link_left_out", missing_hub_link(config, population, run).value_or(""));
   warn_of_cut_times(run);
   add_wall_warnings(config, waits_for_threads, run);

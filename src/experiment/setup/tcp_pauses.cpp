@@ -3,6 +3,7 @@
 
 #include "stakemine/protocol/link_delay.hpp"
 
+#include "experiment/config/network_defaults.hpp"
 #include "experiment/run/faulty_network.hpp"
 #include "experiment/summary/cost.hpp"
 #include "protocol/dispatch/shard_lengths.hpp"
@@ -27,26 +28,28 @@ std::vector<MinerIndex> miners_that_join(const Network& network) {
   return miners;
 }
 
-}  // namespace
-
+// The size of an assignment for a miner that has the model of the round before.
 std::uint64_t usual_assignment_bytes(const protocol::Workload& workload, protocol::ShardRange shards) {
   const std::optional<std::uint64_t> change_bytes = workload.model_change_bytes();
   const std::uint64_t bytes = protocol::bytes_at_mean_length(workload, shards);
   return change_bytes ? bytes - workload.assignment_bytes({}) + *change_bytes : bytes;
 }
 
+// The number of miners that work at the same time: `clients_per_round`, or all. At least 1.
 std::uint64_t usual_clients(std::uint64_t miners, const protocol::Workload& workload) {
   miners = std::max<std::uint64_t>(1, miners);
   const auto clients = workload.clients();
   return clients ? std::clamp<std::uint64_t>(clients->among(miners), 1, miners) : miners;
 }
 
+// How long a miner waits on average until it is drawn again, if the clients change after `turn_s`.
 double usual_rest_s(std::uint64_t miners, const protocol::Workload& workload, double turn_s) {
   constexpr double kLongestTurn_s = 1e6;  // It keeps the rest finite.
   const double turns = static_cast<double>(miners) / static_cast<double>(usual_clients(miners, workload));
   return (turns - 1) * std::min(kLongestTurn_s, turn_s);
 }
 
+// The sizes of the messages of a miner with an average amount of work.
 network::UsualBytes usual_bytes_of(const Network& network, const protocol::Workload& workload, std::uint64_t present) {
   const protocol::ExchangeConfig& exchange = network.config.exchange;
   const std::uint64_t miners = usual_clients(present, workload);
@@ -59,12 +62,14 @@ network::UsualBytes usual_bytes_of(const Network& network, const protocol::Workl
           update_bytes};
 }
 
+}  // namespace
+
 TcpPauses::TcpPauses(const Network& network, const protocol::Workload& workload)
-    : config_(network.model->tcp()),
-      miners_(config_ == nullptr ? std::vector<MinerIndex>{} : miners_that_join(network)),
+    : config_(tcp_of(network.config)),
+      miners_(config_ ? miners_that_join(network) : std::vector<MinerIndex>{}),
       clients_(usual_clients(miners_.size(), workload)),
       servers_(network.config.exchange.is_tree() ? 1 : network.model->servers()) {
-  if (config_ == nullptr || !config_->slow_start) return;
+  if (!config_ || !config_->slow_start) return;
   bytes_ = usual_bytes_of(network, workload, miners_.size());
   const protocol::Population& population = network.population;
   const bool follows_speed = network.config.allocation_or_default().speed_source() != stake::SpeedSource::none;

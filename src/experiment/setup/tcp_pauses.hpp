@@ -11,20 +11,10 @@
 
 #include "experiment/run/network_run.hpp"
 
+#include <optional>
 #include <vector>
 
 namespace stakemine::experiment {
-
-/// The size of an assignment for a miner that has the model of the round before.
-[[nodiscard]] std::uint64_t usual_assignment_bytes(const protocol::Workload& workload, protocol::ShardRange shards);
-/// The sizes of the messages of a miner with an average amount of work.
-[[nodiscard]] network::UsualBytes usual_bytes_of(const Network& network, const protocol::Workload& workload,
-                                                 std::uint64_t present);
-
-/// The number of miners that work at the same time: `clients_per_round`, or all. At least 1.
-[[nodiscard]] std::uint64_t usual_clients(std::uint64_t miners, const protocol::Workload& workload);
-/// How long a miner waits on average until it is drawn again, if the clients change after `turn_s`.
-[[nodiscard]] double usual_rest_s(std::uint64_t miners, const protocol::Workload& workload, double turn_s);
 
 /// A miner's connection pauses while the miner computes its usual work: the shards that it holds, or that its first
 /// weight gives it, without random slowdowns. If work follows speed, the nominal speed counts. A validator's connection
@@ -36,7 +26,7 @@ class TcpPauses {
 
   /// The result refers to this object.
   [[nodiscard]] network::TcpConnections connections() const {
-    return {config_, pause_s_, clients_, bytes_, servers_, rest_s_};
+    return {config_ ? &*config_ : nullptr, pause_s_, clients_, bytes_, servers_, rest_s_};
   }
 
  private:
@@ -44,7 +34,7 @@ class TcpPauses {
   [[nodiscard]] double usual_turn_s(const Network& network) const;
   void add_rests(const Network& network, const protocol::Workload& workload);
 
-  const network::TcpConfig* config_;
+  std::optional<network::TcpConfig> config_;
   std::vector<MinerIndex> miners_;  // those that are present at some time; empty without TCP
   std::uint64_t clients_;
   std::uint32_t servers_;

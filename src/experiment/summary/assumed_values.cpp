@@ -7,6 +7,7 @@
 #include "stakemine/network/star.hpp"
 
 #include "experiment/config/leaders.hpp"
+#include "experiment/config/network_defaults.hpp"
 #include "network/readers/whole_graph.hpp"
 
 #include <algorithm>
@@ -38,27 +39,22 @@ bool has_value(const config::Quantity& quantity, double value) {
   return quantity.is_constant() && quantity.constant() == value;
 }
 
-bool has_file_of_places(const ExperimentConfig& config) {
-  if (const auto* const graph = config.network.options_as<network::Graph::Options>())
-    return graph->topology.has_value();
-  const auto* const regions = config.network.options_as<network::Regions::Options>();
-  return regions != nullptr && (regions->latency_s.file || (regions->bandwidth_bps && regions->bandwidth_bps->file));
+// Whether the config states no window, and its runs have one that may limit them.
+bool has_assumed_window(const ExperimentConfig& config, const network::NetworkModel& model) {
+  const std::optional<network::TcpConfig> tcp = tcp_of(config);
+  return tcp && !model.tcp()->max_window_bytes && tcp->window_bytes() < network::kUnlimitedWindow_bytes;
 }
 
 std::optional<AssumedLink> assumed_bandwidth(const ExperimentConfig& config, const network::LinkConfig& link) {
   const double usual_bps = network::LinkConfig{}.bandwidth_bps.constant();
-  const bool is_proposed = has_file_of_places(config) && has_value(link.bandwidth_bps, kProposedLink_bps);
-  if (!is_proposed && !has_value(link.bandwidth_bps, usual_bps)) return std::nullopt;
+  if (!has_value(link.bandwidth_bps, usual_bps)) return std::nullopt;
   std::size_t directions = 0;
   for (const MinerGroup& group : config.miners)
     if (!group.bandwidth)
       directions += (group.upload || link.upload_bps ? 0U : 1U) + (group.download || link.download_bps ? 0U : 1U);
   if (directions == 0) return std::nullopt;
   return AssumedLink{.value = link.bandwidth_bps.constant(),
-                     .words = is_proposed
-                                  ? fmt::format("the {} that `inspect` assumes",
-                                                config::format_quantity(kProposedLink_bps, Dimension::bandwidth))
-                                  : default_in_words(usual_bps, Dimension::bandwidth),
+                     .words = default_in_words(usual_bps, Dimension::bandwidth),
                      .is_for_all = directions == 2 * config.miners.size()};
 }
 
@@ -159,9 +155,7 @@ std::vector<UsedDefault> defaults_of_network(const ExperimentConfig& config) {
     add("bandwidth", "link/bandwidth", link->value, own_link);
   if (!assumed_hub(config).empty() && !leaders_use_own_links(config) && !config.exchange.is_direct())
     add("coordinator's link", "hub/bandwidth", network::HubConfig{}.bandwidth_bps, hub_link);
-  if (const auto* const tcp = model->tcp();
-      tcp != nullptr && tcp->max_window_bytes == network::TcpConfig{}.max_window_bytes)
-    add("TCP window", "tcp/max_window", tcp->max_window_bytes, window);
+  if (has_assumed_window(config, *model)) add("TCP window", "tcp/max_window", network::kUsualWindow_bytes, window);
   const auto* const graph = config.network.options_as<network::Graph::Options>();
   if (graph == nullptr) return defaults;
   for (std::size_t link = 0; link < std::min(graph->links.size(), kWrittenElements); ++link)
@@ -181,9 +175,8 @@ std::map<std::string, std::string> assumed_values_of_limits(const ExperimentConf
   std::map<std::string, std::string> values{{"the coordinator's link", assumed_hub(config)}};
   if (const auto link = assumed_bandwidth(config, model->link())) values["the nodes' links"] = link->text();
   if (const auto link = assumed_latency(config, model->link())) values["latency"] = link->text();
-  if (const auto* const tcp = model->tcp();
-      tcp != nullptr && tcp->max_window_bytes == network::TcpConfig{}.max_window_bytes)
-    values["TCP's window"] = default_in_words(tcp->max_window_bytes, Dimension::size);
+  if (has_assumed_window(config, *model))
+    values["TCP's window"] = default_in_words(network::kUsualWindow_bytes, Dimension::size);
   if (const auto* const graph = config.network.options_as<network::Graph::Options>())
     add_assumed_graph(network::WholeGraph{*graph}, values);
   std::erase_if(values, [](const auto& entry) { return entry.second.empty(); });

@@ -21,15 +21,7 @@ inline constexpr std::size_t kWrittenElements = 100;
 
 /// A value that the user did not write, and that affects the time of a run.
 struct UsedDefault {
-  enum class Effect : std::uint8_t {
-    computing,
-    latency,
-    own_link,
-    hub_link,
-    graph_link,
-    window,
-    result_size
-  };
+  enum class Effect : std::uint8_t { computing, latency, own_link, hub_link, graph_link, window, result_size };
 
   std::string text;  ///< such as "latency 20 ms"
   double value = 0;

@@ -9,6 +9,7 @@
 #include "experiment/run/network_run.hpp"
 #include "experiment/summary/assumed_values.hpp"
 #include "experiment/summary/hub_place.hpp"
+#include "experiment/summary/window_time.hpp"
 
 #include <algorithm>
 #include <array>
@@ -93,12 +94,16 @@ double time_of_default_s(const UsedDefault& used, const Network& network, const 
     case graph_link:
       return summary.assumed.busiest_link.empty() ? 0 : shared_s - summary.waits->hub_s + transfer_s(used.value);
     case window:
-      return bytes / messages > used.value ? messages_s - transfer_s(std::ranges::min(network.population.bandwidth_bps))
-                                           : 0;
+      return time_of_window_s(network, summary);
     case result_size:
       return sending_s(result.totals["results"].count());
   }
   return 0;
+}
+
+std::string remedy_of_default(const UsedDefault& used) {
+  if (used.effect != UsedDefault::Effect::window) return {};
+  return " (if your hosts allow a larger one, write it in /network/tcp/max_window)";
 }
 
 // By default, audits take no time. Estimates how long they would take on the fastest miner's machine.
@@ -177,7 +182,7 @@ std::vector<RunNote> input_notes_of(const Network& network, const RunResult& res
   for (const UsedDefault& used : defaults_of_time(config)) {
     append_input(defaults, used.text);
     if (time_of_default_s(used, network, result) > kDecidingShare * result.summary.virtual_time_s)
-      add_warning(notes, "default_of_time", used.text);
+      add_warning(notes, "default_of_time", used.text + remedy_of_default(used));
   }
   if (const auto place = default_hub_place(network, result); place && has_link_times(config)) {
     append_input(defaults, place->text);

@@ -90,7 +90,6 @@ constexpr WarningKind kWarningKinds[] = {
     {"slow_validators"},
     {"small_weight"},
     {"spoiled_buckets"},
-    {"tcp", "warning", NoteUse::one_warning},
     {"test_rows_steer"},
     {"tied_permit"},
     {"time_overflow"},

@@ -138,9 +138,4 @@ ExchangeCost cost_of_ring(const Exchange& exchange, RingRules rules) {
   return cost_of_rings(exchange, {all_members(exchange)}, rules);
 }
 
-double estimate_ring_s(const Exchange& sample, std::uint64_t size, RingRules rules) {
-  if (size < 2) return sample.ready_s.empty() ? 0 : std::ranges::max(sample.ready_s);
-  return lockstep_end_s(sample, all_members(sample), size, rules);
-}
-
 }  // namespace stakemine::network

@@ -296,6 +296,7 @@ std::unique_ptr<TreeHops::ParentStar> TreeHops::star_of(const HopTransfers& tran
   }
   Star::Options options;
   options.hub = parent.link;
+  options.tcp.reset();  // The columns say whether the hops have TCP.
   const Star model{options};
   LinkColumns links{.latency_s = down_s, .bandwidth_bps = down_bps, .tcp = tcp};
   links.tcp.pause_s = pause_s;

@@ -34,7 +34,7 @@ bool is_always_stated(const ScaleReport& report, const Harm& harm) {
 
 // A line has other words for these warnings.
 bool is_always_stated(const experiment::RunNote& warning) {
-  constexpr std::array kStated{"idle_miners", "tcp", "unusual_outages"};
+  constexpr std::array kStated{"idle_miners", "unusual_outages"};
   return std::ranges::count(kStated, warning.kind) > 0;
 }
 

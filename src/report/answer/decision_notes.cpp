@@ -23,17 +23,6 @@ namespace {
 using study::DecidedDesign;
 using study::DecisionLine;
 
-Clause effect_of_tcp(const ScaleReport& report, const DecisionLine& line) {
-  if (!line.with_tcp) return {};
-  const study::CurvePoint& tcp = *line.with_tcp;
-  std::string losses;
-  if (tcp.lost_work > line.design.lost_work_share + study::kLeastDifference)
-    losses += fmt::format(" and loses {} of the work", format_percent(tcp.lost_work));
-  if (tcp.missed_ratings > line.missed_ratings + study::kLeastDifference)
-    losses += fmt::format(", and {} of the ratings come too late", format_percent(tcp.missed_ratings));
-  return say("With TCP, it takes {}{}.", decided_time(report, tcp.time_s), losses);
-}
-
 Clause missed_fault_of(const ScaleReport& report, const DecisionLine& line) {
   if (!line.missed_fault) return {};
   return say("Its runs end after {}, {}.", decided_time(report, line.run_s), before_fault(report, *line.missed_fault));
@@ -95,7 +84,6 @@ std::vector<Clause> facts_of_line(const ScaleReport& report, const DecisionLine&
   notes.push_back(idle_miners_of(line));
   if (line.pay_moved.after > std::max(kMuchPay, line.pay_moved.before + study::kLeastDifference))
     notes.push_back(say("{} of the pay does not follow stake.", format_percent(line.pay_moved.after)));
-  notes.push_back(effect_of_tcp(report, line));
   if (line.may_lack_margin)
     notes.emplace_back("Its time limits may be too short, because lost packets make real rounds longer.");
   notes.push_back(missed_fault_of(report, line));

@@ -248,7 +248,6 @@ std::string proposed_config(const CsvProposal& proposal, const std::string& data
     "model": "{}",
     "training": {}
   }},
-  "network": {{"tcp": {{}}}},
   "miners": [{{"name": "miners", "count": {}}}]
 }}
 )",

@@ -96,19 +96,6 @@ std::vector<std::string> texts_in_document(const config::Value& document) {
   return texts;
 }
 
-// The shipped files leave TCP out, because their results must stay as they were released.
-void switch_on_tcp(const config::Value& document, std::string& text) {
-  constexpr std::string_view kSection = R"("network": {)";
-  const config::Value* const network = document.find("network");
-  if (network == nullptr) {
-    text.insert(text.find_last_not_of(" \n", text.rfind('}') - 1) + 1, ",\n  \"network\": {\"tcp\": {}}");
-  } else if (const std::size_t section = text.find(kSection);
-             section != std::string::npos && network->find("tcp") == nullptr) {
-    const std::size_t inside = section + kSection.size(), first_key = text.find('"', inside);
-    text.insert(first_key, R"("tcp": {},)" + (first_key > inside ? text.substr(inside, first_key - inside) : " "));
-  }
-}
-
 }  // namespace
 
 std::vector<const config::FamilyBase*> families(const std::string& name) {
@@ -139,7 +126,6 @@ std::string shipped_config_text(std::string_view name, const std::string& folder
   refuse_missing_data({.file = file.string()});
   std::string text = text_of(file);
   const config::Value document = config::parse_json(text, file.string());
-  if (ConfigInput{.file = file.string()}.kind() == ConfigKind::network) switch_on_tcp(document, text);
   for (const std::string& written : texts_in_document(document)) {
     const std::filesystem::path named = normal_path(file.parent_path() / written);
     if (std::error_code ignored; !std::filesystem::is_regular_file(named, ignored)) continue;

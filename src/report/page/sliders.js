@@ -3,6 +3,7 @@
 'use strict';
 
 const kLatencies = ['1 ms', '5 ms', '25 ms', '100 ms', '250 ms', '1 s'];
+const kAssumedLatency = '20 ms';
 const kHubBandwidths = ['1 Mbit/s', '2 Mbit/s', '5 Mbit/s', '10 Mbit/s', '20 Mbit/s', '50 Mbit/s', '100 Mbit/s',
                         '1 Gbit/s', '10 Gbit/s'];
 const kUploads = ['1 Mbit/s', '5 Mbit/s', '20 Mbit/s', '100 Mbit/s', '1 Gbit/s'];
@@ -56,11 +57,18 @@ function withUnit(pointer, value) {
   return pointer.endsWith('/deadline') ? `${value} s` : value;
 }
 
+// A stored config leaves an unwritten latency out. Only a star assumes one; the paths of other networks have their own.
+function valueOrDefault(config, pointer) {
+  const value = valueAt(config, pointer);
+  if (pointer !== '/network/link/latency') return value;
+  return value ?? (typeOf(config.network) === 'star' ? kAssumedLatency : 0);
+}
+
 // The sliders with their values. Each list contains the values of the config and of the unchanged config.
 function controlsOf(config, unchanged) {
   const indexIn = (value, list) => list.findIndex((other) => amount(other) === amount(value));
   return wantedSliders(config).map(([pointer, valuesFor]) => {
-    const [now, base] = [config, unchanged].map((version) => withUnit(pointer, valueAt(version, pointer)));
+    const [now, base] = [config, unchanged].map((version) => withUnit(pointer, valueOrDefault(version, pointer)));
     if (Number.isNaN(amount(now))) return null;
     const values = [now, base, ...valuesFor(amount(base) || amount(now))]
         .filter((value, i, all) => indexIn(value, all) === i).sort(compareValues);

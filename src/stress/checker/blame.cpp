@@ -2,7 +2,12 @@
 // Law 7: nobody is punished for what others did.
 #include "stakemine/network/tree.hpp"
 
+#include "experiment/config/network_defaults.hpp"
 #include "stress/checker/checked_run.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <optional>
 
 namespace stakemine::stress::checker {
 namespace {
@@ -17,10 +22,24 @@ bool others_can_fail(const CheckedRun& run) {
   return !faults.hub_outage.empty() || run.is_secure || ((run.is_ring || run.is_tree) && !faults.churn.empty());
 }
 
+// An upper bound on the time for which TCP sends a message over a link that it has to itself.
+double longest_sending_s(const network::TcpConfig& tcp, double bytes, double latency_s, double bandwidth_bps) {
+  constexpr double kSegment_bytes = 1448;
+  const double round_trip_s = 2 * latency_s;
+  const double link_Bps = tcp.payload_share * bandwidth_bps / kBitsPerByte;
+  const double byte_s = std::max(1 / link_Bps, round_trip_s / tcp.window_bytes());
+  if (!tcp.slow_start) return bytes * byte_s;
+  // The window doubles in each round trip, until it holds the message or fills the path.
+  const double last_window_bytes = std::min(bytes, round_trip_s / byte_s) + kSegment_bytes;
+  const double doublings = std::max(0.0, std::ceil(std::log2(last_window_bytes / tcp.initial_window_bytes)));
+  return bytes * byte_s + doublings * (round_trip_s + kSegment_bytes * byte_s);
+}
+
 /// Tells whether a late miner would also have been late alone, with its own share of shards of the mean length.
 class OwnLateness {
  public:
-  explicit OwnLateness(const CheckedRun& run) : run_(run), limit_s_(run.deadline_s), is_known_(is_known(run)) {
+  explicit OwnLateness(const CheckedRun& run)
+      : run_(run), tcp_(experiment::tcp_of(run.config)), limit_s_(run.deadline_s), is_known_(is_known(run)) {
     if (const auto* const tree = run.config.exchange.pattern.options_as<network::TreeOptions>())
       limit_s_ = std::min(limit_s_, tree->wait_s.value_or(kNoTime));
     // With replicas, the history does not show which range is the miner's own, so the largest one stands for it.
@@ -38,11 +57,10 @@ class OwnLateness {
     const double shards = own_shards(row), cores = run_.cores_of_assignment(row.miner);
     const std::optional<double> flops = run_.core_flops(row);
     if (!flops) return true;
-    const protocol::Population& links = run_.population;
+    const double assignment_bits = run_.costs.model_bits() + shards * run_.costs.mean_bits();
     const double transfers_s =
-        2 * links.latency_s[row.miner] +
-        links.transmission_s(row.miner, {(run_.costs.model_bits() + shards * run_.costs.mean_bits()) / kBitsPerByte,
-                                         run_.costs.update_bits() / kBitsPerByte});
+        2 * run_.population.latency_s[row.miner] +
+        sending_s(row.miner, {assignment_bits / kBitsPerByte, run_.costs.update_bits() / kBitsPerByte});
     const double paused_s = run_.outages[row.miner].paused.length_s(row.sent_s, row.ended_s);
     return not_after(limit_s_, std::ceil(shards / cores) * run_.costs.mean_flop() / *flops + transfers_s + paused_s);
   }
@@ -52,10 +70,18 @@ class OwnLateness {
   static bool is_known(const CheckedRun& run) {
     const network::FaultsConfig& faults = run.config.faults;
     const auto model = run.config.network.make();
-    const bool is_plain_link = run.is_star && model->tcp() == nullptr && !model->link().jitter_s &&
-                               !own_link_can_fail(faults) && faults.reordering.rate == 0 &&
-                               faults.reordering.windows.empty();
+    const bool is_plain_link = run.is_star && !model->link().jitter_s && !own_link_can_fail(faults) &&
+                               faults.reordering.rate == 0 && faults.reordering.windows.empty();
     return run.is_simulated && run.costs.knows_sizes() && !run.outages.empty() && is_plain_link;
+  }
+  [[nodiscard]] double sending_s(std::uint32_t miner, const protocol::Population::LinkBytes& bytes) const {
+    const protocol::Population& links = run_.population;
+    if (!tcp_) return links.transmission_s(miner, bytes);
+    const double latency_s = links.latency_s[miner];
+    const double download_bps = links.bandwidth_bps[miner];
+    const double upload_bps = links.upload_bps.empty() ? download_bps : links.upload_bps[miner];
+    return longest_sending_s(*tcp_, bytes.to_node, latency_s, download_bps) +
+           longest_sending_s(*tcp_, bytes.from_node, latency_s, upload_bps);
   }
   [[nodiscard]] std::pair<std::uint64_t, std::uint32_t> key_of(const HistoryRow& row) const {
     return {run_.is_asynchronous ? 0 : row.round, row.miner};
@@ -69,6 +95,7 @@ class OwnLateness {
   }
 
   const CheckedRun& run_;
+  std::optional<network::TcpConfig> tcp_;
   double limit_s_;
   bool is_known_;
   std::map<std::pair<std::uint64_t, std::uint32_t>, std::uint64_t> own_shards_;  // by round and miner

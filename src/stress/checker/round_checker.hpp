@@ -5,7 +5,7 @@
 /// Durations are compared with the configured speeds only in virtual time. Computing times are checked for the tasks
 /// `synthetic` and `timing`. The time of each transfer is checked for `synthetic`. It is also checked for a `timing`
 /// task that has shards and no compression. For `synthetic` and `timing`, the checker also tests that each update that
-/// was counted as late really was late. This test needs a star network whose links have no TCP, jitter or losses. If a
+/// was counted as late really was late. This test needs a star network whose links have no jitter or losses. If a
 /// run is expected to have over five million outages, the checker skips the rules that depend on outages.
 ///
 /// Sometimes the tables lack a fact that decides an outcome, such as the moment at which a message was lost. The

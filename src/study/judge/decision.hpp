@@ -61,7 +61,6 @@ struct DecisionLine {
   std::optional<double> long_run_s{};       ///< only if longer runs differ
   std::optional<double> long_run_loss{};    ///< likewise
   std::optional<CurvePoint> as_written{};   ///< the same size and seeds without the settings
-  std::optional<CurvePoint> with_tcp{};     ///< the same runs with added TCP, only if they differ
   std::vector<CurvePoint> curve{};          ///< its settings at each size, ascending; empty without any
   std::optional<Remedy> remedy{};           ///< absent unless its settings achieve an AdviceAim
   std::string idle_group{};                 ///< the largest group that gets no work in any run; empty if there is none

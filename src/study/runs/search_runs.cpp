@@ -114,8 +114,7 @@ bool SearchRuns::simulate(std::span<const RunRequest> requests, std::vector<Cell
     // of a search are not timed, so they need none.
     for (CellEstimate& estimate : estimates) estimate.seconds = 1;
   }
-  return run_search_step(batch, estimates, options, data_,
-                         {.numbers = numbers, .estimates_tcp = simulator_.estimates_tcp});
+  return run_search_step(batch, estimates, options, data_, {.numbers = numbers});
 }
 
 void SearchRuns::check(std::span<const RunRequest> requests, config::InputFiles& inputs) {

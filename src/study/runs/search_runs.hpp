@@ -38,7 +38,6 @@ class SearchRuns {
     std::vector<Round> wanted_rounds{};
     /// Is told of each new record, instead of the observer of `options`.
     std::function<void(const TrialRecord&, const Trial&)> observer{};
-    bool estimates_tcp = true;  ///< may be false if nobody reads the warnings of these runs
   };
 
   /// Only looks up these records.

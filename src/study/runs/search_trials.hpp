@@ -43,7 +43,6 @@ template <class Enum>
 
 struct SearchStep {
   std::span<const std::uint64_t> numbers{};  ///< [trials] in the search's journal
-  bool estimates_tcp = true;                 ///< as in experiment::SimulateOptions
 };
 
 /// As run_study(), for one step of a search. Only the observer gets the records. \param data is shared by all steps.

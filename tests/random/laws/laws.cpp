@@ -32,8 +32,12 @@ bool is_asynchronous(const Json& config) {
   return at(config, "/protocol/mode") == "asynchronous";
 }
 
-bool has_tcp(const Json& config) {
-  return !at(config, "/network/tcp").is_null();
+// Writes the assumed link, which a resolved config leaves out.
+Json with_written_link(Json config) {
+  Json& link = config["network"]["link"];
+  link.emplace("latency", "20 ms");
+  link.emplace("bandwidth", "100 Mbit/s");
+  return config;
 }
 
 bool has_tree(const Json& config) {
@@ -152,6 +156,17 @@ Json regions_without_distance(const LawRun& base) {
   return {{"type", "regions"}, {"latency", 0}, {"regions", regions}};
 }
 
+// Regions state a latency, which changes the defaults of the link and the window. So this writes those of the star.
+Json as_regions_without_distance(const LawRun& base) {
+  Json config = with_written_link(base.resolved);
+  Json& network = config["network"];
+  const auto has_latency = [](const Json& group) { return mentions(group, "latency"); };
+  const bool states_latency = has_latency(base.resolved.at("network")) || has_latency(base.resolved.at("miners"));
+  if (network["tcp"].is_object() && !states_latency) network["tcp"].emplace("max_window", 1e15);
+  network.merge_patch(regions_without_distance(base));
+  return config;
+}
+
 // These need more than a patch.
 std::vector<Json> other_neutral_configs(const LawRun& base) {
   const Json& config = base.resolved;
@@ -160,8 +175,7 @@ std::vector<Json> other_neutral_configs(const LawRun& base) {
     for (Json& group : configs.emplace_back(config)["validators"]) group["sample"] = 1000;
   }
   // Exception: in a tree, each region has its own aggregators.
-  if (at(config, "/network/type") == "star" && !has_tree(config))
-    configs.emplace_back(config)["network"].merge_patch(regions_without_distance(base));
+  if (at(config, "/network/type") == "star" && !has_tree(config)) configs.push_back(as_regions_without_distance(base));
   // Exception: with "reassign", work that has missed the "wait" of a tree is repeated.
   if (!config["protocol"].contains("deadline") && !config["exchange"].contains("wait"))
     configs.emplace_back(config)["protocol"].merge_patch({{"deadline", "1e7 s"}, {"reassign", 2}});
@@ -240,11 +254,13 @@ void slow_down(Json& section, double factor) {
 // work, which slower miners stretch. Measured speeds come from whole nanoseconds, whose rounding can decide a tie.
 void slower_world_takes_longer(const LawCase& law_case) {
   constexpr double kFactor = 4;
-  Json config = law_case.base.resolved;
-  require(!mentions(config, "nodes.csv") && !mentions(config, "outages.csv") && !has_tcp(config));
+  Json config = with_written_link(law_case.base.resolved);
+  config["network"]["tcp"] = false;
+  require(!mentions(config, "nodes.csv") && !mentions(config, "outages.csv"));
   require(at(config, "/allocation/speed") != "measured");
+  const LawRun usual = law_case.runner.run("fluids", config);
   slow_down(config, kFactor);
-  expect_alike(law_case.base, law_case.runner.run("slower", config), kFactor);
+  expect_alike(usual, law_case.runner.run("slower", config), kFactor);
 }
 
 Json with_minimum_stake(Json config) {

@@ -26,6 +26,7 @@ constexpr std::array kCalmingPatches{
     R"({"faults": null})",
     R"({"incentives": null})",
     R"({"network": null})",
+    R"({"network": {"tcp": false}})",
     R"({"exchange": null})",
     R"({"allocation": null})",
 };
@@ -66,7 +67,7 @@ Json calm_config(const LawCase& law_case, const ConfigClaim& claim) {
   const Json first = config;
   for (const char* rounding : {"{}", R"({"allocation": {"type": "dhondt"}})"}) {
     config = first;
-    for (std::size_t step = 0; step <= kCalmingPatches.size(); ++step) {
+    for (std::size_t step = 0; step <= kCalmingPatches.size() + 1; ++step) {
       config.merge_patch(Json::parse(rounding));
       if (is_legal_with(config, claim)) return config;
       config.merge_patch(Json::parse(kCalmingPatches.at((law_case.number + step) % kCalmingPatches.size())));

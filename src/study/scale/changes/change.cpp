@@ -140,11 +140,6 @@ Change moderated(Change fields, double factor) {
   return fields;
 }
 
-std::optional<config::Override> added_tcp(const experiment::ExperimentConfig& config) {
-  if (config.network.make()->tcp() != nullptr) return std::nullopt;
-  return config::Override{{"network", "tcp"}, config::Value::make_object()};
-}
-
 bool is_time_limit(const FieldChange& field) {
   if (field.kind() == ReliefKind::shortens) return true;
   const bool is_duration = field.field->dimension == config::Dimension::duration;

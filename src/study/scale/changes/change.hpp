@@ -79,9 +79,6 @@ struct Peer {
 /// The last step whose number is at most `value`, which is positive.
 [[nodiscard]] int step_at_most(double value);
 
-/// Returns the change that adds TCP with its defaults; nothing if the config has TCP.
-[[nodiscard]] std::optional<config::Override> added_tcp(const experiment::ExperimentConfig& config);
-
 /// Whether the field is a deadline or a timeout, by its relief or by its name.
 [[nodiscard]] bool is_time_limit(const FieldChange& field);
 /// Whether any field is of AdviceKind::design.

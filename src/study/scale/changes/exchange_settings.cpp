@@ -102,7 +102,8 @@ double link_of_new_aggregators(const WrittenSize& size) {
     // A ring does not use the coordinator's link, so take that of the first group of miners.
     const config::Quantity of_miners =
         config.miners.front().bandwidth.value_or(config.network.make()->link().bandwidth_bps);
-    if (of_miners.is_constant()) return of_miners.constant();
+    if (of_miners.is_constant() && of_miners.constant() < network::kUnlimited_bps) return of_miners.constant();
+    if (of_miners.is_constant()) link_bps = faster_way_of_hub_bps(size.reliefs);  // Only the paths limit the miners.
   }
   // Raise it to the bandwidth of the network's link, which is the miners' default.
   for (const FieldChange& field : size.reliefs) {

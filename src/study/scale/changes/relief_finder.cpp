@@ -10,6 +10,7 @@
 #include "stakemine/statistics/statistics.hpp"
 
 #include "config/unlisted_choices.hpp"
+#include "experiment/config/network_defaults.hpp"
 #include "study/scale/changes/change.hpp"
 #include "study/scale/changes/graph_changes.hpp"
 
@@ -109,6 +110,7 @@ class ReliefFinder {
     // Write out what the config only implies, so that these fields are visited too.
     if (!config.task.make()->miners_hold_data()) config.allocation = config.allocation_or_default();
     state_bounds_of_topology(config);
+    experiment::state_network_defaults(config);
     // Visit the groups of miners apart from the rest. There may be a million, so only one at a time becomes a document.
     std::vector<experiment::MinerGroup> groups;
     groups.swap(config.miners);

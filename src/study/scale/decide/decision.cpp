@@ -202,32 +202,6 @@ class DecisionSearch {
     return design;
   }
 
-  // Repeats a promise with TCP, and returns its means if they differ notably.
-  std::optional<CurvePoint> with_tcp(const Promise& promise) {
-    constexpr double kNotableShare = 0.1;  // of the time, as in the warning of a single run
-    // Skip a listed size as written, because its own runs warn of the effect of TCP.
-    const bool is_on_curve = promise.change.empty() && std::ranges::count(study_.sizes(), promise.nodes) > 0;
-    if (is_on_curve) return std::nullopt;
-    const std::optional<config::Override> tcp = added_tcp(study_.base());
-    if (!tcp) return std::nullopt;  // The config has TCP already.
-
-    const Change tcp_change = promise.change + change_of_overrides({*tcp});
-    const auto point_if_different = [&](std::uint64_t seeds, double min_share) -> std::optional<CurvePoint> {
-      const auto before = point_of(promise.nodes, evaluator_.beside(promise, promise.change, seeds));
-      const auto after = point_of(promise.nodes, evaluator_.beside(promise, tcp_change, seeds));
-      if (!before || !after) return std::nullopt;
-      const bool has_other_time = std::abs(after->time_s - before->time_s) > min_share * before->time_s;
-      const bool loses_more_work = after->lost_work > before->lost_work + kLeastDifference;
-      const bool misses_more_ratings = after->missed_ratings > before->missed_ratings + kLeastDifference;
-      if (has_other_time || loses_more_work || misses_more_ratings) return after;
-      return std::nullopt;
-    };
-    // Run the other seeds only if the first one shows half of a notable difference.
-    const bool first_seed_differs = point_if_different(1, kNotableShare / 2).has_value();
-    if (!first_seed_differs) return std::nullopt;
-    return point_if_different(promise.extent.seeds.count, kNotableShare);
-  }
-
   // Gives a line the figures that compare it with the config as written, and its curve.
   void compare_with_written(const Winner& winner, DecisionLine& line) {
     const Promise& promise = winner.promise;
@@ -266,7 +240,6 @@ class DecisionSearch {
     // Add the figures that need further runs.
     together({
         [&] { compare_with_written(winner, line); },
-        [&] { line.with_tcp = with_tcp(promise); },
         [&] { line.remedy = remedy_of_design(designs_, winner.design, Evidence::longer_runs, &promise.change); },
     });
     return line;

@@ -47,21 +47,6 @@ std::vector<config::Override> Evaluator::made_calm(Change change, std::uint64_t 
   return set;
 }
 
-// Runs the first seed with added TCP, because a time limit must leave time for it in a real network. If the config has
-// TCP already, or has no result with it, the run gets only `set`.
-std::optional<Probe> Evaluator::calm_run(std::uint64_t nodes, const std::vector<config::Override>& set,
-                                         Fidelity fidelity) {
-  const ProbeRequest request{.nodes = nodes, .set = set, .fidelity = fidelity};
-  const std::optional<config::Override> tcp = added_tcp(study_.base());
-  if (tcp) {
-    ProbeRequest with_tcp = request;
-    with_tcp.set.push_back(*tcp);
-    std::optional<Probe> run = probes_.run(with_tcp);
-    if (run) return run;
-  }
-  return probes_.run(request);
-}
-
 // Returns the shortest time to which a time limit may be fitted.
 double Evaluator::shortest_wait_s(std::uint64_t nodes, const Probe& calm) const {
   // The coordinator must have the time to handle one message of each miner.
@@ -74,7 +59,8 @@ std::optional<double> Evaluator::time_of_work_s(std::uint64_t nodes, const Chang
                                                 Fidelity fidelity) {
   // Try a single round, and then the config's rounds. A single round is illegal if an epoch has several.
   for (const std::uint64_t rounds : {std::uint64_t{1}, study_.base().rounds}) {
-    const std::optional<Probe> calm = calm_run(nodes, made_calm(change, rounds), fidelity);
+    const std::optional<Probe> calm =
+        probes_.run({.nodes = nodes, .set = made_calm(change, rounds), .fidelity = fidelity});
     if (!calm) continue;
     const double round_s = calm->round_s.value_or(kNoDeadlineS);
     if (round_s >= kNoDeadlineS) return std::nullopt;  // The round never ends by itself.
@@ -90,7 +76,7 @@ std::optional<double> Evaluator::time_of_validators_s(std::uint64_t nodes, const
   const std::uint64_t rounds_of_epoch = ratings ? ratings->rounds_per_epoch : 1;
   std::vector<config::Override> set = made_calm(change, rounds_of_epoch);
   if (ratings) set.push_back({{"consensus", "rating_deadline"}, kNoDeadlineS});
-  const std::optional<Probe> calm = calm_run(nodes, set, Fidelity::real);
+  const std::optional<Probe> calm = probes_.run({.nodes = nodes, .set = set, .fidelity = Fidelity::real});
   if (!calm || calm->missed_ratings > 0) return std::nullopt;
   // wait_s() is a mean over the rounds, so multiply it by the rounds of the epoch.
   const double epoch_s = calm->wait_s("wait_votes_s") * calm->rounds.value_or(1);

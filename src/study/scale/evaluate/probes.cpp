@@ -82,8 +82,7 @@ Probes::Probes(const ScaleStudy& study, std::span<const TrialRecord> records, co
                                  : SearchRuns{{.journal = &simulator->journal,
                                                .options = simulator->options,
                                                .measure = std::bind_front(&ScaleStudy::measure, &study),
-                                               .observer = std::bind_front(&Probes::observe, this),
-                                               .estimates_tcp = false}}),
+                                               .observer = std::bind_front(&Probes::observe, this)}}),
       has_users_code_(has_users_code(study.base())),
       budget_(study, messages_of_curve(study, records)) {
   reuse_trials(records);
