@@ -162,7 +162,7 @@ const config::ObjectDescription& Graph::Options::description() {
   return described;
 }
 
-Graph::Graph(const Options& options) : options_(options), link_(options.link.with_defaults({})) {}
+Graph::Graph(const Options& options) : options_(options), link_(options.link.with_defaults(stated_by_graph(options))) {}
 
 bool Graph::states_latency() const {
   return options_.link.latency_s || stated_by_graph(options_).latency;

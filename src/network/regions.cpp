@@ -173,7 +173,7 @@ double RegionPairs::memory_bytes(const Regions::Options& options) {
 }
 
 Regions::Regions(const Options& options)
-    : options_(options), link_(options.link.with_defaults({})) {}
+    : options_(options), link_(options.link.with_defaults(stated_by_regions(options))) {}
 
 bool Regions::states_latency() const {
   return options_.link.latency_s || stated_by_regions(options_).latency;

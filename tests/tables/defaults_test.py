@@ -59,9 +59,9 @@ class Answers(InFolder):
             self.assertEqual("latency 20 ms" in self.defaults(config, *SCALE), not given)
             self.assertIn("Bottleneck at 4 nodes: latency", self.said)
 
-    def test_inspect_names_the_link_that_it_adds(self):
+    def test_inspect_names_the_default_of_the_link(self):
         Path("a.csv").write_text("rtt_ms,a,b\na,0,2\nb,2,0\n")
-        self.assertIn(" 1 Gbit/s", self.inspect("a.csv")[1])
+        self.assertIn("/network/link/bandwidth has its default", self.inspect("a.csv")[1])
 
 
 class TypedConfigs(InFolder):
@@ -79,8 +79,12 @@ class TypedConfigs(InFolder):
             ("speed_tflops", 2.5, '"speed", with the value "2.5 Tflop/s"?'),
         ):
             self.assertIn("did you mean " + hint, self.said(2, miners=[{key: value}]))
-        self.assertIn('"shard_size", with the value "4 MB"?', self.said(2, task={"type": "synthetic", "shard_size_mb": 4}))
-        self.assertIn('/link/latency", with the value "50 ms"?', self.said(2, network={"type": "star", "latency_ms": 50}))
+        self.assertIn(
+            '"shard_size", with the value "4 MB"?', self.said(2, task={"type": "synthetic", "shard_size_mb": 4})
+        )
+        self.assertIn(
+            '/link/latency", with the value "50 ms"?', self.said(2, network={"type": "star", "latency_ms": 50})
+        )
 
     def test_an_unlikely_bare_number_gets_a_warning(self):
         for key, value, likely in (

@@ -11,9 +11,6 @@
 
 namespace stakemine::experiment {
 
-/// The link that `inspect` gives each miner of a topology or of a matrix. These files say nothing about it.
-inline constexpr double kProposedLink_bps = 1e9, kProposedLink_s = 1e-3;
-
 /// ExperimentConfig::written knows so many elements of a list.
 inline constexpr std::size_t kWrittenElements = 100;
 /// Whether the user wrote this field (ExperimentConfig::written).

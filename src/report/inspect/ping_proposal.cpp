@@ -421,7 +421,6 @@ Inspection propose_pings(const InspectOptions& options) {
         fmt::format("\n    \"{}\": {},", values.is_time() ? "latency" : "bandwidth", values.section_for(regions.kept));
   }
   text += remarks;
-  const ProposedLink link{all.back().is_time() ? BandwidthOf::others : BandwidthOf::paths};
   if (!all.front().is_time()) text += "The config has no latency between the regions.\n";
   if (!regions.omitted.empty())
     warn_of_input(
@@ -429,8 +428,9 @@ Inspection propose_pings(const InspectOptions& options) {
         fmt::format(R"(the config omits {} without a value to "{}": {})", plural(regions.omitted.size(), "region"),
                     regions.hub,
                     quoted_list(std::vector<std::string_view>(regions.omitted.begin(), regions.omitted.end()))));
-  text += fmt::format("The config puts the coordinator in \"{}\", and one miner in each region.\n{}",
-                      printable(regions.hub), link.description);
+  text +=
+      fmt::format("The config puts the coordinator in \"{}\", and one miner in each region.\n", printable(regions.hub));
+  if (all.back().is_time()) text += "The file has no bandwidths, so /network/link/bandwidth has its default.\n";
   config::Value::Array listed;
   for (const std::string& name : regions.kept)
     listed.push_back(config::Value::make_object({{"name", name}, {"count", std::uint64_t{1}}}));
@@ -438,10 +438,9 @@ Inspection propose_pings(const InspectOptions& options) {
                        fmt::format(R"({{
     "type": "regions",{}
     "hub": {{"region": {}}},
-    "link": {},
     "regions": {}
   }})",
-                                   fields, config::to_json(regions.hub), link.field, config::to_json(listed)),
+                                   fields, config::to_json(regions.hub), config::to_json(listed)),
                        regions.kept.size());
 }
 

@@ -16,7 +16,6 @@
 #include "config/table/written_number.hpp"
 #include "core/printable.hpp"
 #include "core/shell_words.hpp"
-#include "experiment/summary/assumed_values.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -234,16 +233,6 @@ std::string unused_columns(const config::TableReader& table, const std::set<std:
     if (!used.contains(column) && !companions.contains(column) && !table.is_empty_column(column))
       names += (names.empty() ? "" : ", ") + printable(table.header()[column]);
   return names.empty() ? "" : fmt::format("Not used: {}.\n", names);
-}
-
-ProposedLink::ProposedLink(BandwidthOf known) {
-  const std::string latency = config::format_quantity(experiment::kProposedLink_s, config::Dimension::duration);
-  const std::string bandwidth = config::format_quantity(
-      known == BandwidthOf::paths ? kNoLimit_bps : experiment::kProposedLink_bps, config::Dimension::bandwidth);
-  field = known == BandwidthOf::miners ? fmt::format(R"({{"latency": "{}"}})", latency)
-                                       : fmt::format(R"({{"bandwidth": "{}", "latency": "{}"}})", bandwidth, latency);
-  description = fmt::format("Where the file gives no value, a miner's own link is assumed to have {}{}.\n",
-                            known == BandwidthOf::others ? bandwidth + " and " : "", latency);
 }
 
 Inspection proposal_of(std::string description, const std::vector<std::pair<std::string_view, std::string>>& sections) {

@@ -119,15 +119,6 @@ inline constexpr double kMinDate_s = 3.15e8;  ///< ten years
 /// is.
 [[nodiscard]] std::string unused_columns(const config::TableReader& table, const std::set<std::size_t>& used);
 
-inline constexpr double kNoLimit_bps = 1e15;
-/// Says where a file has the bandwidths that limit a miner.
-enum class BandwidthOf : std::uint8_t { others, paths, miners };
-/// Holds the field "link" of a network with places, and a line about what it assumes.
-struct ProposedLink {
-  explicit ProposedLink(BandwidthOf known);
-  std::string field, description;
-};
-
 /// \param sections the keys after "seed", with their values as JSON.
 [[nodiscard]] Inspection proposal_of(std::string description,
                                      const std::vector<std::pair<std::string_view, std::string>>& sections);

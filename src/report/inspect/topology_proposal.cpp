@@ -103,7 +103,7 @@ Inspection propose_topology(const InspectOptions& options, LinksAre links) {
   if (!options.kind && has_no_bandwidth && joins_all_pairs(*topology)) links = LinksAre::paths;
   const bool is_unlimited = links == LinksAre::paths || (has_hosts && has_no_bandwidth);
   if (is_unlimited) {
-    file.bandwidth_bps = kNoLimit_bps;
+    file.bandwidth_bps = network::kUnlimited_bps;
     topology = network::load_topology(file);
   }
   const std::vector<std::string> places = largest_part_of(*topology);
@@ -126,10 +126,7 @@ Inspection propose_topology(const InspectOptions& options, LinksAre links) {
   text += fmt::format("\nThe config puts the coordinator at \"{}\". It reaches {}, which get one miner each.\n",
                       printable(hub), plural(places.size(), "place"));
   const std::optional<ListedMiners> hosts = has_hosts ? hosts_of(options, *topology, places) : std::nullopt;
-  const auto has = [&](std::string_view key) { return hosts && hosts->table.find(key) != nullptr; };
-  const ProposedLink link{has("bandwidth") || (has("upload") && has("download")) ? BandwidthOf::miners
-                                                                                 : BandwidthOf::others};
-  text += link.description;
+  text += "Where the file gives no value, a miner's own link adds no delay and no limit.\n";
 
   config::Value section = section_of_file(options.file, options.format);
   section.set("bandwidth", config::format_quantity(file.bandwidth_bps, config::Dimension::bandwidth));
@@ -138,10 +135,9 @@ Inspection propose_topology(const InspectOptions& options, LinksAre links) {
       R"({{
     "type": "graph",
     "topology": {},
-    "hub": {{"node": {}}},
-    "link": {}{}
+    "hub": {{"node": {}}}{}
   }})",
-      config::to_json(section), config::to_json(hub), link.field,
+      config::to_json(section), config::to_json(hub),
       links == LinksAre::paths ? ",\n    \"routes\": " + config::to_json(direct_routes(*topology, hub)) : "");
   if (hosts)
     return example_round(text + "The miners have the values of their nodes:\n" + hosts->description, network, *hosts);
