@@ -9,6 +9,7 @@
 #include "experiment/run/network_run.hpp"
 #include "experiment/summary/assumed_values.hpp"
 #include "experiment/summary/hub_place.hpp"
+#include "experiment/summary/message_times.hpp"
 #include "experiment/summary/window_time.hpp"
 
 #include <algorithm>
@@ -77,16 +78,12 @@ double time_of_default_s(const UsedDefault& used, const Network& network, const 
   const auto transfer_s = [&](double rate_bps) {
     return std::min(messages_s, trips * 8 * bytes / messages / rate_bps);
   };
-  const auto sending_s = [&](std::uint64_t count) {
-    const double share = std::min(1.0, static_cast<double>(count) * used.value / bytes);
-    return share * (shared_s + transfer_s(std::ranges::min(network.population.bandwidth_bps)));
-  };
   switch (used.effect) {
     using enum UsedDefault::Effect;
     case computing:
       return waited_s(protocol::WaitKind::compute);
     case latency:
-      return std::min(messages_s, trips * used.value);
+      return std::min(messages_s, trips * (used.value + usual_slow_start_s(network, summary, used.value)));
     case own_link:
       return transfer_s(used.value);
     case hub_link:
@@ -96,7 +93,7 @@ double time_of_default_s(const UsedDefault& used, const Network& network, const 
     case window:
       return time_of_window_s(network, summary);
     case result_size:
-      return sending_s(result.totals["results"].count());
+      return time_of_results_s(network, result, used.value);
   }
   return 0;
 }
