@@ -57,8 +57,8 @@ const config::ObjectDescription& LeaderOptions::description() {
                  "Probability with which an honest validator downloads the updates and recomputes the aggregate.",
                  {.dimension = config::Dimension::share, .range = config::between(0, 1)})
           .field("link", &Self::link,
-                 "The bandwidth that a leader has for the coordinator's messages. hub: that of /network/hub. own: that "
-                 "of its own link.")
+                 "The bandwidth that a leader has for the coordinator's messages. own: that of its own link. hub: that "
+                 "of /network/hub.")
           .field("vote_after", &Self::vote_after,
                  "When the vote begins. all: when all validators that are up have the aggregate, and have made their "
                  "checks. quorum: when over two thirds of the stake approve it.");

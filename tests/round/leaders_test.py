@@ -31,7 +31,7 @@ def run(leader: dict[str, Any] | None, **changes: object) -> WholeRun:
         "task": {"type": "synthetic", "shards": 5, "shard_work": "1 Gflop", "shard_size": 0, "result_size": 1000},
         "miners": [{"count": 3}, {"name": "rivals", "count": 2}],
         "validators": [{"name": "x"}, {"count": 3}],
-        "consensus": {"type": "quorum", **({} if leader is None else {"leader": leader})},
+        "consensus": {"type": "quorum", **({} if leader is None else {"leader": {"link": "hub", **leader}})},
     }
     return WholeRun(PROGRAM, {**config, **changes})
 
@@ -258,13 +258,6 @@ class OwnLinks(unittest.TestCase):
                     times_s = (result.column("rounds", "duration_s")[turn] for result in (own_links, hubs[bps]))
                     self.assertAlmostEqual(*times_s, 5)
                 self.assertAlmostEqual(busy_s(own_links), sum(busy_s(hubs[bps]) for bps in links_bps) / 4, delta=0.01)
-
-    def test_a_run_names_the_link_that_decides_its_time(self) -> None:
-        same = {"task": updates_of(1e7), "miners": [{"count": 5, "bandwidth": 1e9}]}
-        self.assertIn("/consensus/leader/link", run({"check": 0}, **same).findings)
-        self.assertNotIn("/consensus/leader/link", run({"check": 0}).findings)
-        own_links = run({"check": 0, "link": "own"}, network={"hub": {"bandwidth": 1e9}}, **same)
-        self.assertRegex(own_links.findings, "(?s)the cost of leaders leaves out.*/network/hub has no effect")
 
 
 class EarlyVotes(unittest.TestCase):

@@ -246,9 +246,9 @@ PLANTED = FEW_PLANTED | {
     | yuma(rating_deadline=200)
     | network(hub={"upload": 2e7})
     | {"rounds": 12},
-    ("votes wait here", "leaders use the link"): TIMING
-    | {"validators": [{"count": 6}, {"bandwidth": 1e6}], "consensus": {"type": "quorum", "leader": {"timeout": 1e5}}},
-    ("cost of leaders leaves out", "/network/hub has no effect"): TIMING
+    "votes wait here": TIMING
+    | {"validators": [{"count": 6}, {"bandwidth": 1e6}], "consensus": {"type": "quorum", "leader": {"timeout": 1e5, "link": "hub"}}},
+    "/network/hub has no effect": TIMING
     | network(hub={"upload": 1e9})
     | quorum(leader={"link": "own", "timeout": 1e5}),
     "votes were unsafe": PLAIN

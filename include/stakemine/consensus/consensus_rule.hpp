@@ -49,7 +49,7 @@ struct LeaderOptions {
   std::uint64_t term = 1;  ///< ≥ 1; number of rounds in a turn
   double timeout_s = 5;    ///< > 0; after this time without a sign of the leader, the others give it up
   double check = 1;        ///< in [0, 1]; probability with which an honest validator recomputes an aggregate
-  LeaderLink link = LeaderLink::hub;
+  LeaderLink link = LeaderLink::own;
   VoteAfter vote_after = VoteAfter::all;
   static const config::ObjectDescription& description();
 };

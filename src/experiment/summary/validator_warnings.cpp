@@ -42,47 +42,6 @@ std::string wait_for_slow_validators(const Network& network, const NetworkRun& r
       100 * slow / all, place_of_leader(network.config));
 }
 
-// The time that the hub's traffic would need on the links of the validators, if they lead in proportion to their stake.
-double time_on_own_links_s(const protocol::Population& population, const network::HubTraffic& hub) {
-  const std::vector<std::uint64_t>& stakes = population.validators.stake_units;
-  const std::vector<double>& upload_bps =
-      population.upload_bps.empty() ? population.bandwidth_bps : population.upload_bps;
-  double weighted_s = 0, all = 0;
-  for (std::size_t validator = 0; validator < stakes.size(); ++validator) {
-    const std::size_t node = population.size() + validator;
-    const auto stake = static_cast<double>(stakes[validator]);
-    weighted_s += stake * 8 * (hub.received_bytes / population.bandwidth_bps[node] + hub.sent_bytes / upload_bps[node]);
-    all += stake;
-  }
-  return all > 0 ? weighted_s / all : 0;
-}
-
-std::string leaders_exceed_own_links(const Network& network, const NetworkRun& run) {
-  const double time_s = run.totals["virtual_time_s"].last;
-  const double needed_s = time_on_own_links_s(network.population, *run.hub);
-  const double spent_s = std::max(run.hub->busy_to_nodes_s + run.hub->busy_to_hub_s,
-                                  run.totals["last_transfer_s"].sum.value() + run.leaders->extra_s);
-  if (needed_s - spent_s <= kNotableShareOfTime * time_s) return {};
-  return fmt::format(
-      "leaders use the link of /network/hub here, but their own links would need {:.4g} s for the traffic of this run "
-      R"(of {:.4g} s; to simulate that, set {}/link to "own")",
-      needed_s, time_s, place_of_leader(network.config));
-}
-
-// Only a run with a trusted coordinator can tell how long the miners' messages would take on the hub's link.
-std::string cost_without_own_links(const NetworkRun& run) {
-  const double time_s = run.totals["virtual_time_s"].last;
-  const double all_bytes = run.hub->sent_bytes + run.hub->received_bytes;
-  if (all_bytes <= run.leaders->extra_bytes) return {};
-  const double busy_s =
-      (run.hub->busy_to_nodes_s + run.hub->busy_to_hub_s) * (1 - run.leaders->extra_bytes / all_bytes);
-  if (busy_s <= kNotableShareOfTime * time_s) return {};
-  return fmt::format(
-      "the miners' messages and the votes need about {:.4g} s on the leaders' own links, which the cost of leaders "
-      "leaves out; for the whole cost, compare with a run without leaders",
-      busy_s);
-}
-
 template <class Model>
 bool has_chosen_hub(const ExperimentConfig& config) {
   const auto* const options = config.network.options_as<typename Model::Options>();
@@ -95,8 +54,10 @@ std::string unused_hub(const ExperimentConfig& config) {
   if (!has_chosen_hub<network::Star>(config) && !has_chosen_hub<network::Regions>(config) &&
       !has_chosen_hub<network::Graph>(config) && !has_chosen_hub<network::FullMesh>(config))
     return {};
-  return fmt::format(R"(the bandwidth of /network/hub has no effect, because {}/link is "own")",
-                     place_of_leader(config));
+  return fmt::format(
+      "the bandwidth of /network/hub has no effect on a leader, which uses its own link; give the validators a "
+      R"("bandwidth", or set {}/link to "hub")",
+      place_of_leader(config));
 }
 
 }  // namespace
@@ -107,12 +68,7 @@ void add_validator_warnings(const Network& network, const NetworkRun& run, Warni
   if (leader->vote_after == consensus::VoteAfter::all)
     add_warning(warnings, "slow_validators", wait_for_slow_validators(network, run));
   if (!run.hub) return;  // The wall clock shares no link.
-  if (leader->link == consensus::LeaderLink::hub) {
-    add_warning(warnings, "leader_link", leaders_exceed_own_links(network, run));
-    return;
-  }
-  add_warning(warnings, "leader_link_cost", cost_without_own_links(run));
-  add_warning(warnings, "unused_setting", unused_hub(network.config));
+  if (leader->link == consensus::LeaderLink::own) add_warning(warnings, "unused_setting", unused_hub(network.config));
 }
 
 }  // namespace stakemine::experiment

@@ -60,8 +60,6 @@ constexpr WarningKind kWarningKinds[] = {
     {"late_in_tree", "warning", NoteUse::one_warning, Remedies::by_scale},
     {"late_ratings"},
     {"late_sums", "warning", NoteUse::warning, Remedies::by_scale},
-    {"leader_link"},
-    {"leader_link_cost"},
     {"lone_quorum"},
     {"long_retry", "warning", NoteUse::warning, Remedies::by_scale},
     {"long_shard", "warning", NoteUse::one_warning, Remedies::by_scale},
