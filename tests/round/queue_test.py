@@ -162,11 +162,10 @@ class Departures(unittest.TestCase):
             last = rows_of(result, 15)[-1]
             self.assertEqual((last["outcome"], float(last["ended_s"])), ("down", 52.001))
 
-    def test_without_notice_the_round_waits_and_says_why(self):
-        for rules in ({}, {"dispatch": {}, "notice_leave": False}):
+    def test_without_notice_the_round_waits(self):
+        for rules in ({"notice_leave": False}, {"dispatch": {}, "notice_leave": False}):
             result = self.one_leaves(52, deadline="1 h", **rules)
             self.assertGreater(end_s(result), 3600)
-            self.assertIn("notice_leave", result.findings)
 
     def test_notice_also_ends_a_whole_assignment(self):
         result = self.one_leaves(52, notice_leave=True)

@@ -91,19 +91,6 @@ std::string all_miners_overdue(const Network& network, const NetworkRun& run) {
       run.shortfalls.stalled_shards);
 }
 
-std::string waited_for_leavers(const ExperimentConfig& config, const NetworkRun& run) {
-  constexpr double kNotableShare = 0.1;
-  const double share =
-      real_time_factor(config) * run.shortfalls.waited_for_leavers_s / run.totals["virtual_time_s"].last;
-  const bool could_notice = config.exchange.is_hub() && !config.exchange.has_own_clocks() &&
-                            !(config.privacy && config.privacy->secure_aggregation);
-  if (config.protocol.notices_leave() || !could_notice || !(share > kNotableShare)) return {};
-  return fmt::format(
-      "the coordinator spent {:.0f} % of the time waiting for miners that had left; to end that wait when they say "
-      "goodbye, set /protocol/notice_leave to true",
-      100 * std::min(1.0, share));
-}
-
 std::string missing_copies(const protocol::ProtocolConfig& rules, const NetworkRun& run) {
   if (run.shortfalls.missing_copies == 0) return {};
   if (rules.replication.copies > 1)
@@ -157,7 +144,6 @@ void add_round_warnings(const Network& network, const NetworkRun& run, Warnings&
   add_warning(warnings, "unfinished_miners", end_before_most_have_finished(network, run));
   add_warning(warnings, "few_miners_in_buffer", buffers_of_few_miners(network.config, run));
   add_warning(warnings, "all_overdue", all_miners_overdue(network, run));
-  add_warning(warnings, "waited_for_leavers", waited_for_leavers(network.config, run));
   add_warning(warnings, "missing_copies", missing_copies(network.config.protocol, run));
   add_warning(warnings, "oversized_work", oversized_work(network.config, run));
   add_warning(warnings, "late_ratings", late_ratings(run));

@@ -98,7 +98,6 @@ constexpr WarningKind kWarningKinds[] = {
     {"untimed_messages"},
     {"unused_budget"},
     {"unusual_outages"},
-    {"waited_for_leavers"},
     // A run's summary.
     {"attacker_majority", "attack"},
     {"diverged_alone", "joining"},

@@ -56,7 +56,7 @@ void Dispatcher::on_deadline(WorkerIndex index) {
     return;
   }
   const std::uint32_t oldest = in_flight_.oldest_slot(index);
-  detector_.miss_deadline(index, in_flight_.sent(oldest), now_);
+  detector_.miss_deadline(index, in_flight_.sent(oldest));
   update_usable(index);
 
   // Give the chunks back to the queue. If the miner's further chunks are halved, the oldest one may only have been too
