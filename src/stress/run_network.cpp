@@ -4,6 +4,7 @@
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/stress/stress.hpp"
 
+#include "experiment/config/defaults.hpp"
 #include "stress/checked_history.hpp"
 #include "stress/delivery_record.hpp"
 #include "stress/early_ends.hpp"
@@ -80,7 +81,7 @@ bool has_one_exchange_per_round(const experiment::ExperimentConfig& config) {
   const auto votes = config.consensus ? config.consensus.make()->vote_options() : std::nullopt;
   if (config.protocol.verification || (votes && votes->leader)) return false;
   const auto leaves = [](const network::ChurnConfig& churn) { return churn.effect == network::WhenDown::leave; };
-  if (config.protocol.notices_leave() && std::ranges::any_of(config.faults.churn, leaves)) return false;
+  if (experiment::notices_leave(config) && std::ranges::any_of(config.faults.churn, leaves)) return false;
   return !config.protocol.is_asynchronous() && !config.protocol.dispatch && !config.protocol.accumulate &&
          !(config.privacy && config.privacy->secure_aggregation);
 }

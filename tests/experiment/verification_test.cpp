@@ -189,7 +189,8 @@ TEST(Verification, AuditsTakeTimeOfTheCoordinator) {
   const auto with = [](const std::string& speed) {
     return run({.protocol = fmt::format(R"({{"verification": {{"type": "audit", "probability": 0.5}}{}}})", speed)});
   };
-  const RunResult free = with(""), fast = with(R"(, "coordinator_speed": "2 Mflop/s")"),
+  const RunResult free = with(R"(, "coordinator_speed": 1e30)"),
+                  fast = with(R"(, "coordinator_speed": "2 Mflop/s")"),
                   slow = with(R"(, "coordinator_speed": "1 Mflop/s")");
   const double fast_s = report(fast).checking_s, slow_s = report(slow).checking_s;
   EXPECT_EQ(report(free).checking_s, 0);

@@ -216,9 +216,9 @@ class RandomTree {
     for (std::size_t i = 0; i < count; ++i) {
       levels_.back().push_back(plain_.nodes.size());
       plain_.nodes.push_back({.region = region,
-                              .out = options.bandwidth_bps / 8,
-                              .in = options.bandwidth_bps / 8,
-                              .latency = options.latency_s,
+                              .out = *options.bandwidth_bps / 8,
+                              .in = *options.bandwidth_bps / 8,
+                              .latency = *options.latency_s,
                               .wait = options.wait_s ? static_cast<double>(levels_.size()) * *options.wait_s : kNoTime,
                               .quorum = levels_.size() == 1 ? quorum_ : 1});
     }

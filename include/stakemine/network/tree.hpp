@@ -25,8 +25,8 @@ struct TreeOptions {
   /// Lowest aggregators in each region, ≥ 1, and at most one per miner. Absent: ⌈miners / fan_in⌉, or else 1.
   std::optional<std::uint64_t> aggregators{};
   std::optional<std::uint64_t> fan_in{};       ///< ≥ 2: the most aggregators below one parent; absent: unlimited
-  double bandwidth_bps = 10e9;                 ///< of each aggregator's link, in each direction, > 0
-  double latency_s = 1e-3;                     ///< of that link, ≥ 0
+  std::optional<double> bandwidth_bps{};       ///< of each aggregator's link, in each direction, > 0; absent: the hub's
+  std::optional<double> latency_s{};           ///< of that link, ≥ 0; absent: the median miner's
   std::optional<double> wait_s{};              ///< > 0: level k waits at most k times as long; absent: unlimited
   std::optional<TreeAssignment> assignment{};  ///< absent: blocks
   static const config::ObjectDescription& description();

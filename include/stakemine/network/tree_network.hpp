@@ -30,7 +30,7 @@ namespace stakemine::network {
 struct TreePath;
 
 struct TreeSetup {
-  TreeOptions options{};
+  TreeOptions options{};  ///< must have the bandwidth and the latency
   HubConfig hub{};
   /// The miners' links, which must outlive the network. With regions, `place` is required; it is copied. `tcp` applies
   /// to every hop, and an aggregator's connection pauses while the slowest miner below it receives, computes and sends.

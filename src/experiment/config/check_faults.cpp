@@ -6,6 +6,7 @@
 
 #include "core/did_you_mean.hpp"
 #include "experiment/config/check_config.hpp"
+#include "experiment/config/defaults.hpp"
 
 #include <algorithm>
 
@@ -145,6 +146,12 @@ void check_copies(const protocol::ProtocolConfig& protocol, std::uint64_t miners
 
 void check_faults(const ExperimentConfig& config, std::uint64_t miners, config::Reader& reader) {
   const protocol::ProtocolConfig& protocol = config.protocol;
+  const bool ends_with_goodbye = notices_leave(config);
+  if (protocol.reassign > 0 && !protocol.deadline_s && !ends_with_goodbye && !protocol.is_asynchronous()) {
+    const auto section = reader.enter("protocol");
+    reader.error_at("reassign", kPlace, R"(has no effect without a deadline; set "deadline" or remove it)");
+    return;
+  }
   const bool plain = !config.faults.any() && !protocol.may_end_early() && protocol.replication.copies == 1 &&
                      !protocol.is_asynchronous() && !protocol.verification;
   if (plain) return;
@@ -152,7 +159,7 @@ void check_faults(const ExperimentConfig& config, std::uint64_t miners, config::
   check_ratings(config, reader);
   const auto section = reader.enter("protocol");
   const auto concerns_miners = [&](const auto& churn) {
-    if (churn.effect == network::WhenDown::leave && protocol.notices_leave()) return false;
+    if (churn.effect == network::WhenDown::leave && ends_with_goodbye) return false;
     return churn.groups.empty() || names_one(churn, config.miners);
   };
   if (!protocol.deadline_s && can_lose_responses(config.faults, concerns_miners))

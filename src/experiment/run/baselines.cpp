@@ -6,6 +6,7 @@
 #include "stakemine/experiment/judgement.hpp"
 #include "stakemine/experiment/population.hpp"
 
+#include "experiment/config/defaults.hpp"
 #include "experiment/run/network_run.hpp"
 
 #include <algorithm>
@@ -194,7 +195,9 @@ std::vector<FaultBaseline> report_fault_costs(const Network& network, const RunR
   const ExperimentConfig& config = network.config;
   std::vector<FaultBaseline> baselines;
   if (!config.report.fault_baselines || !config.faults.any() || !has_all_rounds(run.summary)) return baselines;
-  const std::vector<Variant> variants = fault_variants(config.faults);
+  std::vector<Variant> variants = fault_variants(config.faults);
+  if (retries_only_after_leaves(config))
+    for (Variant& variant : variants) variant.edits.push_back({config::pointer_tokens(kNoticeLeaveKey), true});
   run_variants(config, network.task, variants, {&config.seed, 1}, options,
                [&](std::size_t index, std::uint64_t, const RunResult& other) {
                  const Summary& summary = other.summary;

@@ -15,6 +15,7 @@
 #include "config/unlisted_choices.hpp"
 #include "experiment/config/check_workload.hpp"
 #include "experiment/config/conflicts.hpp"
+#include "experiment/config/defaults.hpp"
 #include "experiment/config/leaders.hpp"
 #include "experiment/config/stop_condition.hpp"
 #include "experiment/setup/carried_privacy.hpp"
@@ -196,7 +197,7 @@ protocol::ProtocolSetup setup_of(const Network& network, const Parts& parts, con
           .aggregation_weight_source = config.aggregation.weight_source(),
           .hostile = config.aggregation.hostile(),
           .payroll = payroll_setup(config, network.population, *network.reward),
-          .protocol = config.protocol,
+          .protocol = resolved_protocol(config, network.population),
           .exchange = config.exchange,
           .verification = parts.verification.get(),
           .privacy = parts.privacy ? &*parts.privacy : nullptr,

@@ -6,6 +6,7 @@
 #include "stakemine/statistics/statistics.hpp"
 
 #include "experiment/config/check_tree.hpp"
+#include "experiment/config/defaults.hpp"
 
 #include <algorithm>
 
@@ -13,9 +14,9 @@ namespace stakemine::experiment {
 
 std::unique_ptr<network::TreeNetwork> build_tree(const Network& network, const network::TcpConnections& tcp) {
   const ExperimentConfig& config = network.config;
-  const auto* const options = config.exchange.pattern.options_as<network::TreeOptions>();
-  if (options == nullptr) return nullptr;
   const protocol::Population& population = network.population;
+  const std::optional<network::TreeOptions> options = resolved_tree(config, population);
+  if (!options) return nullptr;
   const auto of_miners = [&](const auto& of_nodes) {
     return std::span{of_nodes}.first(std::min<std::size_t>(of_nodes.size(), population.size()));
   };

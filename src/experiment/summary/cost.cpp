@@ -7,6 +7,8 @@
 #include "stakemine/network/star.hpp"
 #include "stakemine/network/tree.hpp"
 
+#include "experiment/config/defaults.hpp"
+
 #include <algorithm>
 
 namespace stakemine::experiment {
@@ -61,12 +63,11 @@ void report_cost(const ExperimentConfig& config, std::span<const double> absent_
   }
   const PricesConfig& prices = *config.prices;
   const network::HubConfig hub = hub_of_config(config);
-  const auto* const tree = config.exchange.pattern.options_as<network::TreeOptions>();
   const double hours = summary.virtual_time_s / kSecondsPerHour;
   const double aggregators = summary.tree ? static_cast<double>(summary.tree->aggregators) : 0;
   const bool uses_hub = !config.exchange.is_direct() || config.validator_count() > 0;
-  const double links_bps = (uses_hub ? std::max(hub.from_hub_bps(), hub.to_hub_bps()) : 0) +
-                           (tree != nullptr ? aggregators * tree->bandwidth_bps : 0);
+  const double links_bps =
+      (uses_hub ? std::max(hub.from_hub_bps(), hub.to_hub_bps()) : 0) + aggregators * aggregator_bandwidth_bps(config);
   CostReport cost{.servers = uses_hub ? prices.server_hour * hours * hub.servers.value_or(1) : 0,
                   .aggregators = prices.aggregator_hour * hours * aggregators,
                   .miners = cost_of_miners(config, hours, absent_s),

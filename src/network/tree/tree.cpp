@@ -40,9 +40,11 @@ const config::ObjectDescription& TreeOptions::description() {
                  "Levels are added until no parent has more aggregators than this as its children. Default: unlimited.",
                  {.range = config::between(2, 1e9), .relief = config::balances(kShape)})
           .field(
-              "bandwidth", &TreeOptions::bandwidth_bps, "Capacity of each aggregator's link, in each direction.",
+              "bandwidth", &TreeOptions::bandwidth_bps,
+              "Capacity of each aggregator's link, in each direction. Default: that of one server of the hub.",
               {.dimension = config::Dimension::bandwidth, .range = config::above(0), .relief = config::rises(kLinks)})
-          .field("latency", &TreeOptions::latency_s, "Latency of each aggregator's link, in one direction.",
+          .field("latency", &TreeOptions::latency_s,
+                 "Latency of each aggregator's link, in one direction. Default: that of the median miner.",
                  {.dimension = config::Dimension::duration,
                   .range = config::at_least(0),
                   .relief = config::falls("latency")})

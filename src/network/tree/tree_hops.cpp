@@ -189,7 +189,7 @@ HubConfig TreeHops::replace_hub(const HubConfig& hub) {
 }
 
 Duration TreeHops::shortest_latency() const {
-  return whole_latency(*std::min_element(miners_.latency_s.begin(), miners_.latency_s.end()) + options_.latency_s);
+  return whole_latency(*std::min_element(miners_.latency_s.begin(), miners_.latency_s.end()) + *options_.latency_s);
 }
 
 std::uint32_t TreeHops::region_of(std::uint32_t parent) const {
@@ -200,14 +200,14 @@ TreeHops::ParentEnd TreeHops::end_of(std::uint32_t parent) const {
   ParentEnd end{.link = hub_, .region = region_of(parent), .has_miners = parent < shape_.first_of(2)};
   if (parent == shape_.coordinator()) return end;
   end.link = {};
-  end.link.bandwidth_bps = options_.bandwidth_bps;
-  end.latency_s = options_.latency_s;
+  end.link.bandwidth_bps = *options_.bandwidth_bps;
+  end.latency_s = *options_.latency_s;
   return end;
 }
 
 TreeHops::Hop TreeHops::hop(Direction direction, const ParentEnd& parent, std::uint32_t child) const {
   const bool is_downward = direction == Direction::to_node;
-  Hop hop{.latency_s = options_.latency_s, .bandwidth_bps = options_.bandwidth_bps};
+  Hop hop{.latency_s = *options_.latency_s, .bandwidth_bps = *options_.bandwidth_bps};
   if (parent.has_miners)
     hop = {.latency_s = miners_.latency_s[child],
            .bandwidth_bps = is_downward ? miners_.bandwidth_bps[child] : miners_.from_nodes_bps()[child]};

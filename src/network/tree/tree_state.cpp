@@ -16,6 +16,7 @@ namespace {
 constexpr std::size_t kChildrenOfBlock = 8192;
 
 TreeShape shape_of(const TreeSetup& setup) {
+  STAKEMINE_ASSERT(setup.options.bandwidth_bps && setup.options.latency_s, "the aggregators have a link");
   if (setup.regions == nullptr) return {setup.options, std::vector<std::uint64_t>{setup.miners.latency_s.size()}};
   std::vector<std::uint64_t> miners(setup.regions->regions.size());
   for (const std::uint32_t region : setup.miners.place) ++miners[region];
@@ -46,7 +47,7 @@ TreeNetwork::State::State(const TreeSetup& tree)
       keeps_response_times(tree.keeps_response_times),
       relays_updates(tree.relays_updates),
       hub(usable_hub(tree.hub, tree.miners)),
-      usable_bps(payload_share(tree.miners) * tree.options.bandwidth_bps),
+      usable_bps(payload_share(tree.miners) * *tree.options.bandwidth_bps),
       message_time(tree.message_time),
       substitute(shape.aggregators() + 1),
       index_of_miner(home_of_miner.size()),

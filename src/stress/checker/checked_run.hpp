@@ -72,6 +72,7 @@ struct RunTraits {
   bool has_sized_chunks = false;      ///< by a policy or by the queue "guided"; a free miner may get none
   bool has_heartbeats = false, has_jitter = false, has_tcp = false;
   bool has_sums = false;  ///< updates are receipts; a ring of sums is not in the history, so `is_ring` is false
+  bool notices_leave = false;
 };
 
 /// The tables must name only miners and rounds that exist. It cannot be copied, because its parts refer to each other.

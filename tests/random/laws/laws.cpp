@@ -185,10 +185,11 @@ std::vector<Json> other_neutral_configs(const LawRun& base) {
     configs.emplace_back(config)["faults"]["hub_outage"].push_back({{"from", "1e8 s"}});
   const bool all_are_honest =
       std::ranges::all_of(config["miners"], [](const Json& group) { return at(group, "/behavior/type") == "honest"; });
-  // Exceptions: audits make a tree relay its updates, and they take time if the coordinator has a speed.
+  // Exceptions: audits make a tree relay its updates, and they take time unless the coordinator is very fast.
   if (all_are_honest && !has_tree(config) && !config["protocol"].contains("verification") &&
       !config["protocol"].contains("reputation") && !config["protocol"].contains("coordinator_speed"))
-    configs.emplace_back(config)["protocol"]["verification"] = {{"type", "audit"}, {"probability", 0.5}};
+    configs.emplace_back(config)["protocol"].merge_patch(
+        {{"verification", {{"type", "audit"}, {"probability", 0.5}}}, {"coordinator_speed", 1e30}});
   return configs;
 }
 

@@ -81,7 +81,7 @@ void shrink_tree(network::TreeOptions& tree, double real_miners, Shrinkage& shri
 
   // The number of aggregators was rounded up, so each has fewer miners than before. Slow its link down by that factor.
   const double shrinkage_of_aggregator = shrinkage.of_miners * kept_aggregators / real_aggregators;
-  tree.bandwidth_bps /= shrinkage_of_aggregator;
+  if (tree.bandwidth_bps) *tree.bandwidth_bps /= shrinkage_of_aggregator;
 
   // The coordinator gets one result from each aggregator of the top level. A fan-in limits that level at any size, so
   // these results are then taken not to shrink.
