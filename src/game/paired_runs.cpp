@@ -9,6 +9,7 @@
 #include "stakemine/experiment/memory.hpp"
 #include "stakemine/experiment/population.hpp"
 
+#include "experiment/config/fixed_defaults.hpp"
 #include "game/members.hpp"
 #include "game/options.hpp"
 #include "incentive/token.hpp"
@@ -97,7 +98,8 @@ Pair from_record(const study::TrialRecord& record, std::uint64_t seed) {
 }  // namespace
 
 std::shared_ptr<const Setting> Setting::of_rules(std::uint64_t id, experiment::ExperimentConfig config) {
-  Setting setting{.id = id, .config = std::move(config), .honest = nullptr};
+  // A mitigation may add audits, whose speed must not follow the deviations.
+  Setting setting{.id = id, .config = experiment::with_fixed_defaults(std::move(config)), .honest = nullptr};
   for (const std::string& group : cheating_groups(setting.config)) {
     Setting baseline{.id = id, .config = setting.config, .honest = nullptr, .variant = setting.baselines.size() + 1};
     try {

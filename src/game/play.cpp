@@ -10,6 +10,7 @@
 #include "stakemine/learning/coordinator_placement.hpp"
 
 #include "experiment/config/changed_in_code.hpp"
+#include "experiment/config/fixed_defaults.hpp"
 #include "experiment/config/identity_text.hpp"
 #include "experiment/run/simulate_as_is.hpp"
 #include "game/game_study.hpp"
@@ -264,7 +265,7 @@ void check_pay(const experiment::ExperimentConfig& config, const PlayOptions& op
 }
 
 Report play(const experiment::ExperimentConfig& config, const PlayOptions& options) {
-  const experiment::ExperimentConfig whole = experiment::completed(config);
+  const experiment::ExperimentConfig whole = experiment::with_fixed_defaults(experiment::completed(config));
   return Play{whole, options}.run();
 }
 

@@ -83,6 +83,11 @@ bool has_links_of(const ExperimentConfig& config) {
   return !config.network.make()->places().empty() && !links_of_limit(Kind, config).empty();
 }
 
+// A study has fixed the speed of audits. They are no limit if it is already beyond the target of its relief.
+bool has_slow_audits(const ExperimentConfig& config) {
+  return config.protocol.coordinator_speed_flops && !of_limit(reliefs_of(config), name_of(Limit::audits)).empty();
+}
+
 struct LimitRow {
   Limit limit;
   std::string_view name;
@@ -95,8 +100,7 @@ constexpr std::array kLimits{
     LimitRow{Limit::hub, "the coordinator's link", always},
     LimitRow{Limit::links, "the nodes' links", always},
     LimitRow{Limit::latency, "latency", always},
-    LimitRow{Limit::audits, "the coordinator's audits",
-             [](const ExperimentConfig& config) { return config.protocol.coordinator_speed_flops.has_value(); }},
+    LimitRow{Limit::audits, "the coordinator's audits", has_slow_audits},
     LimitRow{Limit::graph, "the graph's links", has_links_of<Limit::graph>},
     LimitRow{Limit::regions, "the regions' links", has_links_of<Limit::regions>},
     LimitRow{Limit::messages, "the coordinator's time per message",

@@ -11,6 +11,7 @@
 #include "config/stress_file.hpp"
 #include "config/value_like.hpp"
 #include "experiment/config/changed_in_code.hpp"
+#include "experiment/config/fixed_defaults.hpp"
 #include "experiment/config/identity_text.hpp"
 #include "study/old_identity.hpp"
 #include "study/runs/recorded_counts.hpp"
@@ -133,8 +134,11 @@ Sweep::Sweep(SweepConfig config, config::Value base, CellMaker make_cell)
   }
   if (config_.has_goal()) {
     find_valid_cell();
+    fix_defaults();
+    if (fixed_ != nullptr && fixed_->ignores_leaves()) find_valid_cell();  // Cells without a deadline become illegal.
     add_goal_metrics();
   } else {
+    fix_defaults();
     check_axes();
   }
   find_baseline();
@@ -170,7 +174,11 @@ std::string Sweep::name(std::uint64_t cell) const {
 }
 
 std::vector<config::Override> Sweep::changes(std::uint64_t cell) const {
-  std::vector<config::Override> all = config_.set.list;
+  return all_changes(axis_changes(cell));
+}
+
+std::vector<config::Override> Sweep::axis_changes(std::uint64_t cell) const {
+  std::vector<config::Override> all;
   const std::vector<std::size_t> point = points(cell);
   for (std::size_t i = 0; i < axes_.size(); ++i)
     for (const config::Override& change : axes_[i].points[point[i]].changes) all.push_back(change);
@@ -193,6 +201,8 @@ std::vector<NamedHash> Sweep::identity() const {
   const auto hash = [](const std::string& text) { return fmt::format("{:016x}", hash_text(text)); };
   // The complete configs of made cells have the checksums of what JSON only names.
   std::string base = config::to_json(without_memory_limit(base_));
+  // A further value of an axis may turn this switch off in the cells that have already run.
+  if (fixed_ != nullptr && fixed_->ignores_leaves()) base += "|notice_leave off";
   const config::BareParameters bare;
   for (std::uint64_t cell = 0; make_cell_ && cell < cell_count_; ++cell) {
     experiment::ExperimentConfig made = make_cell_(cell);
@@ -234,7 +244,7 @@ std::vector<Round> Sweep::wanted_rounds() const {
 }
 
 experiment::ExperimentConfig Sweep::read_cell(const std::vector<std::size_t>& points) const {
-  if (make_cell_) return experiment::completed(make_cell_(cell_at(axes_, points)));
+  if (make_cell_) return with_fixed_values(experiment::completed(make_cell_(cell_at(axes_, points))));
   return config_with(axis_changes(cell_at(axes_, points)));
 }
 

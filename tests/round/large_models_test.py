@@ -51,11 +51,6 @@ class Shards(unittest.TestCase):
         self.assertIn("ignores the stakes", warnings(run({}, task=whole)))
         self.assertNotIn("ignores the stakes", warnings(run({}, task=whole, miners=[{"count": 3}])) + warnings(run({})))
 
-    def test_audits_without_a_cost_are_a_deciding_default(self):
-        audits = {"verification": {"type": "audit", "probability": 1}}
-        self.assertIn("audits take no time", run(audits).findings)
-        self.assertNotIn("audits take no time", run(audits | {"coordinator_speed": 1e9}).findings)
-
     def test_contradictions_are_refused_with_a_remedy(self):
         for fields, words in (
             ({"task": TASK | {"match_speed": True}}, "nominal_speed"),

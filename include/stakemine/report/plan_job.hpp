@@ -11,10 +11,15 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <stop_token>
 #include <string>
 #include <string_view>
+
+namespace stakemine::experiment {
+class FixedDefaults;
+}
 
 namespace stakemine::report {
 
@@ -58,6 +63,9 @@ class PlanJob {
 
  private:
   [[nodiscard]] experiment::ExperimentConfig config_with(const config::Value& value) const;
+  [[nodiscard]] experiment::ExperimentConfig read_with_value(const config::Value& value) const;
+  [[nodiscard]] experiment::ExperimentConfig read_document(const config::Value& document) const;
+  void fix_defaults();
   [[nodiscard]] study::PlanSubject subject() const;
   [[nodiscard]] bool takes_only_whole_numbers() const;
   [[nodiscard]] NamedHash identity_of_network() const;
@@ -71,6 +79,7 @@ class PlanJob {
   PlanReport report_;
   Metrics metrics_;
   config::InputFiles inputs_;
+  std::shared_ptr<const experiment::FixedDefaults> fixed_;
 };
 
 }  // namespace stakemine::report

@@ -7,9 +7,14 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
+
+namespace stakemine::experiment {
+class FixedDefaults;
+}
 
 namespace stakemine::study {
 
@@ -23,6 +28,9 @@ using CellMaker = std::function<experiment::ExperimentConfig(std::uint64_t cell)
 
 /// In the numbering of cells, the last axis changes fastest. Trials are ordered by cell. Without axes there is one
 /// cell. A sweep with a goal (SweepConfig::has_goal()) skips the cells that the config refuses.
+///
+/// Hardware that a cell leaves out, such as the link of aggregators, follows from the base config, and not from the
+/// axes. If one cell cannot notice that a miner leaves, no cell does so by default.
 class Sweep final : public Study {
  public:
   /// Reads the base config and the axes, and checks each value of each axis separately. \throws UserError that names
@@ -45,9 +53,12 @@ class Sweep final : public Study {
   [[nodiscard]] std::uint64_t first_seed() const { return first_seed_; }
   /// Returns a name such as "hub = 1 Gbit/s, alpha = 2".
   [[nodiscard]] std::string name(std::uint64_t cell) const;
-  /// The changes that turn the base config into the cell's config, without the seed.
+  /// The changes that turn the base config into the cell's config, without the seed. They end with the defaults that
+  /// the sweep has fixed.
   [[nodiscard]] std::vector<config::Override> changes(std::uint64_t cell) const;
-  /// The same without those of SweepConfig::set.
+  /// The same with these changes in place of a cell's.
+  [[nodiscard]] std::vector<config::Override> all_changes(const std::vector<config::Override>& of_axes) const;
+  /// Only the changes that the axes make.
   [[nodiscard]] std::vector<config::Override> axis_changes(std::uint64_t cell) const;
   /// The config with these changes in place of a cell's. \throws UserError if it is invalid.
   [[nodiscard]] experiment::ExperimentConfig config_with(const std::vector<config::Override>& of_axes) const;
@@ -82,10 +93,13 @@ class Sweep final : public Study {
 
  private:
   [[nodiscard]] experiment::ExperimentConfig read_cell(const std::vector<std::size_t>& points) const;
+  [[nodiscard]] experiment::ExperimentConfig read_with_changes(const std::vector<config::Override>& of_axes) const;
+  [[nodiscard]] experiment::ExperimentConfig with_fixed_values(experiment::ExperimentConfig cell) const;
   [[nodiscard]] bool takes_only_whole_numbers(std::size_t axis) const;
   void check_axes() const;
   void keep_recorded_counts();
   void find_valid_cell();
+  void fix_defaults();
   void add_goal_metrics();
   void find_baseline();
   void find_seeds();
@@ -104,6 +118,7 @@ class Sweep final : public Study {
   std::vector<std::uint64_t> first_seeds_;  ///< [points of the axis that changes /seed]; empty if none does
   std::vector<bool> whole_ranges_;
   std::uint64_t valid_cell_ = 0;
+  std::shared_ptr<const experiment::FixedDefaults> fixed_;  ///< null if no cell needs any
 };
 
 }  // namespace stakemine::study

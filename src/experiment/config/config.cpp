@@ -430,7 +430,11 @@ ExperimentConfig edit_config(const ExperimentConfig& config, const std::vector<c
   edited.input_warnings = input_warnings_after(edits, config, edited);
   edited.checked_hash = 0;  // The sections that were not read again may have been changed in code.
   edited.begin_run = config.begin_run;
-  for (const config::Override& edit : edits) edited.written.push_back(config::pointer_of(edit.path));
+  edited.fixed = config.fixed;
+  for (const config::Override& edit : edits) {
+    const std::string& pointer = edited.written.emplace_back(config::pointer_of(edit.path));
+    std::erase_if(edited.fixed, [&](const std::string& key) { return (key + "/").starts_with(pointer + "/"); });
+  }
   return edited;
 }
 

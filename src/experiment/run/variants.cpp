@@ -8,6 +8,7 @@
 #include "stakemine/tasks/loaded_data.hpp"
 
 #include "experiment/config/changed_in_code.hpp"
+#include "experiment/config/fixed_defaults.hpp"
 #include "experiment/setup/listed_nodes.hpp"
 #include "experiment/run/network_run.hpp"
 #include "experiment/run/run_stop.hpp"
@@ -106,6 +107,12 @@ std::string checkpoint_name(const Variant& variant, std::uint64_t seed) {
 
 ExperimentConfig vary_config(const ExperimentConfig& config, const Variant& variant) {
   ExperimentConfig varied = edit_config(config, variant.edits);
+  // A variant keeps the hardware that the config has assumed, and notices no goodbyes if the config cannot.
+  const auto hardware = [&] { return assumed_hardware(config); };
+  FixedDefaults fixed;
+  fixed.add_cell(config, hardware);
+  fixed.add_cell(varied, hardware);
+  varied = fixed.applied(std::move(varied));
   if (variant.members.empty()) return varied;
   const ExperimentConfig whole = varied;
   for (const MemberEdit& edit : variant.members)

@@ -7,6 +7,7 @@
 #include "stakemine/tasks/timing_task.hpp"
 
 #include "experiment/run/network_run.hpp"
+#include "experiment/summary/assumed_hardware.hpp"
 #include "experiment/summary/assumed_values.hpp"
 #include "experiment/summary/hub_place.hpp"
 #include "experiment/summary/message_times.hpp"
@@ -103,21 +104,6 @@ std::string remedy_of_default(const UsedDefault& used) {
   return " (if your hosts allow a larger one, write it in /network/tcp/max_window)";
 }
 
-// By default, audits take no time. Estimates how long they would take on the fastest miner's machine.
-double omitted_audits_s(const Network& network, const Summary& summary) {
-  const protocol::ProtocolConfig& rules = network.config.protocol;
-  if (!summary.waits || !summary.verification || !rules.verification || rules.coordinator_speed_flops ||
-      !rules.verification.make()->audits())
-    return 0;
-  double all_flops = 0, fastest_flops = 0;
-  for (std::uint32_t miner = 0; miner < network.population.size(); ++miner) {
-    all_flops += network.population.nominal_speed_flops(miner);
-    fastest_flops = std::max(fastest_flops, network.population.nominal_speed_flops(miner));
-  }
-  const double computing_s = summary.waits->times_s.at(static_cast<std::size_t>(protocol::WaitKind::compute));
-  return summary.verification->overhead * computing_s * all_flops / fastest_flops;
-}
-
 // The user's members that no round calls.
 void add_idle_members(const ExperimentConfig& config, std::string& list) {
   const auto add = [&]<class Base>(const config::Choice<Base>& choice, const char* reason) {
@@ -187,11 +173,11 @@ std::vector<RunNote> input_notes_of(const Network& network, const RunResult& res
     const double time_s = place->shared_link_s + time_of_default_s(distance, network, result);
     if (time_s > kDecidingShare * result.summary.virtual_time_s) add_warning(notes, "default_of_time", place->text);
   }
-  if (omitted_audits_s(network, result.summary) > kDecidingShare * result.summary.virtual_time_s) {
-    const std::string text = "coordinator_speed unlimited (audits take no time)";
-    append_input(defaults, text);
-    add_warning(notes, "default_of_time", text);
+  for (const AssumedPart& part : assumed_parts(network, result)) {
+    append_input(defaults, part.text);
+    if (part.time_s > kDecidingShare * result.summary.virtual_time_s) add_warning(notes, "default_of_time", part.text);
   }
+  for (const std::string& text : fixed_values(config)) add_warning(notes, "fixed_defaults", text);
   if (const auto share = config.aggregation.byzantine_share; share && config.aggregation.share_is_assumed) {
     const std::string text = fmt::format("byzantine_share {:.3g}", *share);
     append_input(defaults, text);

@@ -18,6 +18,7 @@ constexpr WarningKind kWarningKinds[] = {
     {"default_of_defence", "deciding defaults", NoteUse::listed},
     {"default_of_time", "deciding defaults", NoteUse::listed},
     {"defaults", "defaults", NoteUse::standing},
+    {"fixed_defaults", "fixed defaults", NoteUse::listed},
     {"no_effect", "no effect", NoteUse::row},
     {"speeds", "speeds", NoteUse::one_row},
     {"step_time", "step time", NoteUse::row},

@@ -82,9 +82,7 @@ std::optional<std::size_t> DesignStudy::metric_of(std::string_view path) const {
 }
 
 std::vector<config::Override> DesignStudy::changes_of(const study::Design& design) const {
-  std::vector<config::Override> all = sweep->sweep_config().set.list;
-  all.insert(all.end(), design.changes.begin(), design.changes.end());
-  return all;
+  return sweep->all_changes(design.changes);
 }
 
 std::string DesignStudy::name_of(const study::Design& design) const {

@@ -10,6 +10,8 @@
 
 #include "engine/thread_limits.hpp"
 #include "experiment/config/changed_in_code.hpp"
+#include "experiment/config/fixed_defaults.hpp"
+#include "experiment/summary/assumed_hardware.hpp"
 #include "report/job/study_session.hpp"
 #include "report/text/incentives_words.hpp"
 #include "report/text/table.hpp"
@@ -32,6 +34,12 @@ namespace {
 class IncentivesFindings {
  public:
   explicit IncentivesFindings(const StudyJobOptions& options) : options_(&options) {}
+
+  void fixed(const std::vector<std::string>& values) const {
+    std::string list;
+    for (const std::string& value : values) list += (list.empty() ? "" : ", ") + value;
+    if (!list.empty()) pass_on(labelled_lines("fixed defaults", list));
+  }
 
   // Passes on what is certain before the table of deviations is.
   void found_so_far(const game::Report& report) {
@@ -142,7 +150,7 @@ game::Report report_before_first_run(const experiment::ExperimentConfig& config)
 
 IncentivesJob::IncentivesJob(experiment::ExperimentConfig config, std::optional<std::uint32_t> threads,
                              StudyJobOptions options)
-    : config_(experiment::completed(std::move(config))),
+    : config_(experiment::with_fixed_defaults(experiment::completed(std::move(config)))),
       options_(std::move(options)),
       threads_(study::batch_threads(threads.value_or(config_.runtime.threads))),
       inputs_(config_.files) {
@@ -175,6 +183,7 @@ IncentivesJobResult IncentivesJob::run(std::stop_token stop) try {
     write_incentives_files(session.directory(), report_before_first_run(config_), resolved, session.manifest());
 
   IncentivesFindings findings{options_};
+  findings.fixed(experiment::fixed_values(config_));
   std::string part;
   play.journal = &session.journal();
   play.found = [&](const game::Report& report) { findings.found(report); };

@@ -12,6 +12,7 @@
 #include "config/value_like.hpp"
 #include "engine/thread_limits.hpp"
 #include "experiment/config/changed_in_code.hpp"
+#include "experiment/config/fixed_defaults.hpp"
 #include "experiment/config/identity_text.hpp"
 #include "experiment/run/simulate_as_is.hpp"
 #include "experiment/summary/equal_miners.hpp"
@@ -171,6 +172,7 @@ PlanJob::PlanJob(PlanQuestion question, StudyJobOptions options)
       metrics_(metrics_of_conditions(report_)) {
   const engine::DefaultThreads most_threads{question_.threads.value_or(0)};
   study::PlanConfig& plan = report_.plan;
+  fix_defaults();
   plan.first_seed = config_with(plan.from).seed;
   if (const auto prices = config_with(plan.to).prices) report_.currency = prices->currency;
   report_.assumes_work = assumes_time_of_work(config_with(plan.to));
@@ -185,7 +187,28 @@ PlanJob::PlanJob(PlanQuestion question, StudyJobOptions options)
   note_program_of_figures(question_.figures, options_, inputs_);
 }
 
+void PlanJob::fix_defaults() {
+  const ConfigInput& network = question_.network;
+  auto fixed = std::make_shared<experiment::FixedDefaults>();
+  for (const config::Value& end : {report_.plan.from, report_.plan.to}) {
+    const experiment::ExperimentConfig at_end = read_with_value(end);
+    fixed->add_cell(at_end, [&] {
+      try {
+        const bool has_document = network.network == nullptr;
+        return experiment::assumed_hardware(has_document ? read_document(document_) : network.read_network());
+      } catch (const UserError&) {  // The network is complete only with the searched field, or a function makes it.
+        return experiment::assumed_hardware(at_end);
+      }
+    });
+  }
+  fixed_ = std::move(fixed);
+}
+
 experiment::ExperimentConfig PlanJob::config_with(const config::Value& value) const {
+  return fixed_->applied(read_with_value(value));
+}
+
+experiment::ExperimentConfig PlanJob::read_with_value(const config::Value& value) const {
   if (question_.make_config) return experiment::completed(question_.make_config(value));
   const ConfigInput& network = question_.network;
   const config::Override change{config::pointer_tokens(report_.plan.pointer), value};
@@ -196,6 +219,11 @@ experiment::ExperimentConfig PlanJob::config_with(const config::Value& value) co
   if (network.network != nullptr) return experiment::edit_config(network.read_network(), changes);
   config::Value document = document_;
   for (const config::Override& next : changes) config::apply_override(document, next);
+  return read_document(document);
+}
+
+experiment::ExperimentConfig PlanJob::read_document(const config::Value& document) const {
+  const ConfigInput& network = question_.network;
   return experiment::read_config_value(document, network.file,
                                        network.text.empty() ? std::filesystem::path{network.file}.parent_path() : ".");
 }

@@ -35,14 +35,11 @@ std::uint64_t Sweep::spread_cell(std::uint64_t index) const {
   return (steps * stride) % cell_count_;
 }
 
-std::vector<config::Override> Sweep::axis_changes(std::uint64_t cell) const {
-  // The changes of a cell begin with those of the sweep's "set", which all cells share. Drop them.
-  std::vector<config::Override> all = changes(cell);
-  all.erase(all.begin(), all.begin() + std::ssize(config_.set.list));
-  return all;
+experiment::ExperimentConfig Sweep::config_with(const std::vector<config::Override>& of_axes) const {
+  return with_fixed_values(read_with_changes(of_axes));
 }
 
-experiment::ExperimentConfig Sweep::config_with(const std::vector<config::Override>& of_axes) const {
+experiment::ExperimentConfig Sweep::read_with_changes(const std::vector<config::Override>& of_axes) const {
   config::Value document = base_;
   for (const config::Override& change : of_axes) config::apply_override(document, change);
   const std::string folder = std::filesystem::path{config_.base.path}.parent_path();

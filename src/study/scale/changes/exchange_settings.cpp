@@ -4,6 +4,7 @@
 #include "stakemine/network/tree.hpp"
 #include "stakemine/tasks/timing_task.hpp"
 
+#include "experiment/config/defaults.hpp"
 #include "study/judge/score.hpp"
 #include "study/scale/changes/graph_changes.hpp"
 #include "study/scale/changes/scaled_values.hpp"
@@ -24,6 +25,22 @@ std::uint64_t near_power_of_nodes(const Draft& draft, double power) {
   const double exact = std::pow(static_cast<double>(draft.written().miner_count()), power);
   const double rounded = round_number(step_at_most(kAllowedExcess * exact));
   return static_cast<std::uint64_t>(std::round(rounded));
+}
+
+// Adds "notice_leave" to a change of the exchange, if the new type turns that switch on or off. The user then sees it.
+Change with_notice_of_leave(const Draft& draft, const config::FieldOptions& label, std::string_view type,
+                            Change change) {
+  const experiment::ExperimentConfig& config = draft.written();
+  if (!experiment::miners_can_leave(config)) return change;
+  const auto with_notice = [&](bool is_on) {
+    return change + set_fields(label, {{experiment::kNoticeLeaveKey, is_on}});
+  };
+  // A queue notices goodbyes in a ring too. A tree has no queue.
+  const bool keeps_queue = draft.queue().has_value() && type != "tree";
+  if (keeps_queue) return change;
+  if (type != "hub") return experiment::notices_leave(config) ? with_notice(false) : change;
+  const bool turns_on = !config.protocol.notice_leave && !experiment::notices_leave(config);
+  return turns_on && is_legal(config, with_notice(true)) ? with_notice(true) : change;
 }
 
 // Returns the change to an exchange of this type.
@@ -59,7 +76,8 @@ Change other_exchange(const Draft& draft, const config::FieldOptions& label, std
     if (changes_type || is_on(entry.key))
       change = change + set_fields(label, {{"/exchange/" + entry.key, config::Value{}}});
   }
-  return change;
+  if (!changes_type) return change;
+  return with_notice_of_leave(draft, label, type, std::move(change));
 }
 
 // Returns the change that sets one key of a tree.
@@ -91,8 +109,8 @@ double faster_way_of_hub_bps(const Change& reliefs) {
   return faster_bps;
 }
 
-// Returns the bandwidth for new aggregators: that of the coordinator or of a miner, whichever is faster. The default
-// bandwidth of aggregators would not do: it may be far above that of the user's network, or far below.
+// Returns the bandwidth for new aggregators: that of the coordinator or of a miner, whichever is faster. The advice
+// lists it, because the user must buy these links.
 double link_of_new_aggregators(const WrittenSize& size) {
   const experiment::ExperimentConfig& config = size.config;
   double link_bps = 0;
@@ -122,8 +140,10 @@ void add_new_trees(const Draft& draft, SettingValues& values) {
   const experiment::ExperimentConfig& config = draft.written();
   const bool is_hub = config.exchange.is_hub();
   const std::string link = quantity_word(link_of_new_aggregators(draft.size()), config::Dimension::bandwidth);
-  const Change tree = other_exchange(draft, is_hub ? kForHub : kForRing, "tree") + tree_shape("bandwidth", link) +
-                      miners_in_turn(config);
+  Change tree = other_exchange(draft, is_hub ? kForHub : kForRing, "tree") + tree_shape("bandwidth", link) +
+                miners_in_turn(config);
+  if (const std::optional<double> latency_s = draft.size().aggregator_latency_s)
+    tree = tree + tree_shape("latency", quantity_word(*latency_s, config::Dimension::duration));
   const auto add = [&](const char* name, const Change& shape, double counted_changes) {
     values.push_back({.name = name,
                       .change = tree + shape,

@@ -77,6 +77,8 @@ struct WrittenSize {
   Change reliefs;  ///< reliefs_of() the config
   LimitingFields limiting;
   bool has_target = false;
+  /// The latency of new aggregators, which follows the study's base config. Absent if this size has the same default.
+  std::optional<double> aggregator_latency_s{};
 };
 
 /// Shows a setting the design in which it stands: the config as written, with the changes of the rows above it.
@@ -101,6 +103,7 @@ class Draft {
   [[nodiscard]] std::optional<protocol::DispatchConfig> queue() const;
   [[nodiscard]] bool has_deadline() const;
   [[nodiscard]] bool has_tree() const;
+  [[nodiscard]] bool notices_leave() const;
 
  private:
   const WrittenSize* size_;
