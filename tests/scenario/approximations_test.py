@@ -42,20 +42,15 @@ class Approximations(InFolder):
         self.assertIn("asks for 100 of 1000 updates, but the tree waits for 125", said(100))
         self.assertNotIn("asks for", said(0.75))
 
-    def test_a_trimmed_mean_that_trims_nothing(self):
-        rule = {"type": "trimmed_mean", "fraction": 0.2, "weighting": "equal"}
-        self.assertIn("trims nothing", self.warnings(4, task=LEARNING, aggregation=rule))
-        self.assertNotIn("trims nothing", self.warnings(5, task=LEARNING, aggregation=rule))
-        request = {"aggregation": rule, "updates": [[1], [2]], "weights": [0.5, 0.5]}
-        words = [PROGRAM, "calc", "aggregate"]
-        done = subprocess.run(words, input=json.dumps(request), capture_output=True, text=True, check=True)
-        self.assertIn("trims nothing", done.stderr)
-
     def test_no_buffer_hides_that_the_data_of_a_slow_miner_count_less(self):
         rows = [f"{site},{x},{x}\n" for site in "abcdeeeeee" for x in (-1, 1)]
         Path("stays.csv").write_text("site,x,days\n" + "".join(rows))
         data = {"type": "csv", "path": "stays.csv", "label": "days", "test_share": 0}
-        task = LEARNING | {"data": data, "model": "linear_regression", "placement": {"type": "column", "column": "site"}}
+        task = LEARNING | {
+            "data": data,
+            "model": "linear_regression",
+            "placement": {"type": "column", "column": "site"},
+        }
 
         def said(buffer, weighting="samples", speed=1):
             miners = [{"count": 4, "speed": "1 flop/s"}, {"speed": f"{speed} flop/s", "stake": 6}]

@@ -176,7 +176,6 @@ PLANTED = FEW_PLANTED | {
     "spoil its bucket": LEARNING
     | {"miners": [{"count": 4, "stake": 9}, {"count": 2, "behavior": "sign_flip"}]}
     | aggregation(pre=["bucketing"], weighting="stake"),
-    "trims nothing": LEARNING | aggregation(type="trimmed_mean", fraction=0.05, weighting="equal"),
     ("all updates unchecked", "fewer copies than it wanted"): PLAIN
     | miners(5)
     | outage(effect="leave")

@@ -44,9 +44,7 @@ class TrimmedMean final : public Aggregator {
  public:
   struct Options {
     std::optional<double> fraction;  ///< in [0, 0.5)
-    Rounding rounding = Rounding::floor;
-    /// Empty unless the rounding leaves nothing of the fraction of this weight.
-    [[nodiscard]] std::string warning_at(double total_weight) const;
+    Rounding rounding = Rounding::none;
     static const config::ObjectDescription& description();
   };
   explicit TrimmedMean(const Options& options) : options_(options) {}

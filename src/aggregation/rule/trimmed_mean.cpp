@@ -11,8 +11,6 @@
 #include <cmath>
 #include <cstdint>
 
-#include <fmt/core.h>
-
 namespace stakemine::aggregation {
 namespace {
 
@@ -81,17 +79,9 @@ const config::ObjectDescription& TrimmedMean::Options::description() {
                  "Share of the total weight to cut off on each side, instead of the hostile weight.",
                  {.range = config::half_open_range(0, 0.5)})
           .field("rounding", &Options::rounding,
-                 "Rounding of the weight that `fraction` cuts. floor: down to a whole number; none: not rounded.");
+                 "Rounding of the weight that `fraction` cuts. none: not rounded. floor: down to a whole number, as "
+                 "published implementations do; a small fraction then cuts nothing.");
   return described;
-}
-
-std::string TrimmedMean::Options::warning_at(double total_weight) const {
-  const double cut = fraction.value_or(0) * total_weight;
-  if (rounding != Rounding::floor || cut <= 0 || cut >= 1) return {};
-  return fmt::format(
-      "/aggregation/fraction is {}, and the weights add up to {:.4g}, so trimmed_mean rounds its cut down to 0 and "
-      R"(trims nothing; set "rounding" to "none")",
-      *fraction, total_weight);
 }
 
 double TrimmedMean::cut_weight(const Checked& updates) const {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/approximation_warnings.hpp"
 
-#include "stakemine/aggregation/rules.hpp"
 #include "stakemine/protocol/model_workload.hpp"
 
 #include "experiment/summary/round_warnings.hpp"
@@ -41,34 +40,6 @@ std::string quorum_rounded_in_tree(const ExperimentConfig& config, const Network
       config.protocol.quorum ? "quorum" : "over_provisioning", wanted / rounds, asked / rounds, taken / rounds);
 }
 
-// The sum of the aggregation weights of all updates of the run.
-double weight_of_all_updates(const Network& network, const NetworkRun& run, const protocol::Workload& workload) {
-  const auto held = workload.shards_of_miners();
-  const double rows_of_shard = workload.samples({0, workload.shards()}) / static_cast<double>(workload.shards());
-  double sum = 0;
-  for (MinerIndex miner = 0; miner < run.results.size(); ++miner) {
-    const auto updates = static_cast<double>(run.results[miner]);
-    if (run.weighting == aggregation::WeightSource::equal) {
-      sum += updates;
-    } else if (run.weighting == aggregation::WeightSource::stake) {
-      sum += updates * static_cast<double>(network.population.stake.units[miner]);
-    } else {
-      sum += held.empty() ? rows_of_shard * static_cast<double>(run.shards[miner])
-                          : updates * workload.samples(held[miner]);
-    }
-  }
-  return sum;
-}
-
-std::string nothing_trimmed(const Network& network, const NetworkRun& run, const protocol::Workload& workload) {
-  const ExperimentConfig& config = network.config;
-  const auto* const rule = config.aggregation.rule.options_as<aggregation::TrimmedMean::Options>();
-  if (rule == nullptr || workload.update_size() == 0 || run.totals.rounds() == 0) return {};
-  double weight = weight_of_all_updates(network, run, workload) / static_cast<double>(run.totals.rounds());
-  if (run.tree && !run.tree->by_level.empty()) weight /= static_cast<double>(run.tree->by_level.front().aggregators);
-  return rule->warning_at(weight);
-}
-
 std::string tie_at_last_permit(const Network& network) {
   const std::uint64_t permits =
       yuma_options_of(network.config).value_or(consensus::RatingOptions{}).permits.value_or(0);
@@ -95,7 +66,6 @@ std::string last_round_without_scores(const NetworkRun& run, const protocol::Wor
 void add_approximation_warnings(const Network& network, const NetworkRun& run, const protocol::Workload& workload,
                                 Warnings& warnings) {
   add_warning(warnings, "rounded_quorum", quorum_rounded_in_tree(network.config, run));
-  add_warning(warnings, "nothing_trimmed", nothing_trimmed(network, run, workload));
   add_validator_warnings(network, run, warnings);
   add_warning(warnings, "tied_permit", tie_at_last_permit(network));
   add_warning(warnings, "last_round_unscored", last_round_without_scores(run, workload));

@@ -69,7 +69,6 @@ constexpr WarningKind kWarningKinds[] = {
     {"missing_comparison"},
     {"missing_copies"},
     {"missing_noise"},
-    {"nothing_trimmed"},
     {"oversized_work", "warning", NoteUse::warning, Remedies::by_scale},
     {"own_code"},
     {"packet_loss", "warning", NoteUse::one_warning},

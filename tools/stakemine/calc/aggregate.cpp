@@ -4,7 +4,6 @@
 #include "stakemine/aggregation/rules.hpp"
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/input_notes.hpp"
 #include "stakemine/core/tree_sum.hpp"
 
 #include <fmt/core.h>
@@ -53,9 +52,6 @@ config::Value calc_aggregate(const config::Value& value) {
   const auto request = read_request<AggregateRequest>(value);
   const Matrix updates = updates_of(request);
   const auto weights = weights_of(request.weights, updates.rows);
-  if (const auto* const rule = request.aggregation.rule.options_as<aggregation::TrimmedMean::Options>())
-    if (const std::string warning = rule->warning_at(tree_sum(weights)); !warning.empty())
-      warn_of_input("request", warning);
   const aggregation::Aggregate combined =
       request.aggregation.make()->aggregate({.rows = updates.view(),
                                              .weights = weights,
