@@ -46,7 +46,14 @@ class Lists(InFolder):
         self.assertEqual(column_of("run/miners.csv", "stake", float), [2])
 
     def test_a_row_is_a_validator(self):
-        self.run_config({**listed(), "task": "synthetic", "validators": [{"table": {**TABLE, "where": {"up": 80}}}], "consensus": "quorum"})
+        self.run_config(
+            {
+                **listed(),
+                "task": "synthetic",
+                "validators": [{"table": {**TABLE, "where": {"up": 80}}}],
+                "consensus": "quorum",
+            }
+        )
         self.assertEqual([column_of("run/validators.csv", key) for key in ("name", "place")], [["cedar"], ["europe"]])
 
     def test_groups_that_divide_a_table_keep_its_rows_whole(self):
@@ -62,7 +69,7 @@ class Lists(InFolder):
 
     def test_doubtful_columns_get_warnings(self):
         said = self.run_config(listed(latency="rtt_ms", upload="up")).stderr
-        self.assertIn('"rtt_ms" looks like round trips', said)
+        self.assertIn('"rtt_ms" is halved', said)
         self.assertIn('"up" has no unit', said)
         self.assertEqual(self.read_column("nodes.csv")[0][0]["name"], "alder")
 
@@ -87,7 +94,11 @@ class Lists(InFolder):
 
     def test_a_trace_may_have_names_and_events(self):
         digests = set()
-        for text in ("miner,down_from,up_at\n1,1,9\n", "node,down_from,up_at\nbirch,1,9\n", "0,add,birch\n1,remove,birch\n9,add,birch\n"):
+        for text in (
+            "miner,down_from,up_at\n1,1,9\n",
+            "node,down_from,up_at\nbirch,1,9\n",
+            "0,add,birch\n1,remove,birch\n9,add,birch\n",
+        ):
             Path("trace.csv").write_text(text)
             faults = {"churn": [{"type": "trace", "path": "trace.csv"}]}
             self.run_config({**listed(), "rounds": 4, "protocol": {"deadline": "5 s"}, "faults": faults})

@@ -23,7 +23,8 @@ struct MatrixFile {
   std::optional<std::string> unit;  ///< of numbers that have none
   /// The names of the columns of source, destination and value. Absent: the table is a matrix.
   std::optional<std::vector<std::string>> columns;
-  bool round_trip = false;  ///< whether each direction gets half the mean of both
+  /// Whether each direction gets half the mean of both. Absent: as the name of the column says.
+  std::optional<bool> round_trip{};
   std::optional<config::TableFormat> format;
   std::shared_ptr<const PairTable> table;  ///< It is read together with the config.
   std::optional<config::Value> missing{};  ///< "median", or the value for a pair without one; absent: it is refused

@@ -58,7 +58,8 @@ class QuantityReader {
         table_(table),
         column_(column),
         name_(shown_text(table.header()[column])),
-        cells_(table, column, cell.dimension, options.unit) {
+        cells_(table, column, cell.dimension, options.unit),
+        is_round_trip_(options.round_trip.value_or(field == "latency" && is_name_of_round_trip(name_))) {
     if (options.start_column) periods_.emplace(table, table.column_index(*options.start_column), column, options);
     if (field == "latency") unanswered_.emplace(table, column);
   }
@@ -78,10 +79,8 @@ class QuantityReader {
   void check_round_trip() const {
     if (options_.round_trip == true && cell_.dimension != Dimension::duration)
       throw UserError(R"("round_trip" is only for times; remove it)");
-    if (!options_.round_trip && field_ == "latency" && is_name_of_round_trip(name_))
-      warn_of_input(table_.path(), fmt::format(R"(column "{}" looks like round trips, but counts as one way; add )"
-                                               R"("round_trip": true beside "column" to halve it, or false to keep it)",
-                                               name_));
+    if (is_round_trip_ && !options_.round_trip)
+      note_input(table_.path(), fmt::format(R"(column "{}" is halved, unless "round_trip" is false)", name_));
   }
 
   void read_row(std::uint64_t copies) {
@@ -132,7 +131,7 @@ class QuantityReader {
       throw table_.error(column_, fmt::format(R"(a stake of {:.3g} is above the limit of 2^62 (4.6e18); if the stakes )"
                                               R"(have 18 decimals, add "divide_by": 1e18 beside "column")",
                                               value));
-    return options_.round_trip == true ? value / 2 : value;
+    return is_round_trip_ ? value / 2 : value;
   }
 
   // Stakes such as 1, 2, 4 and 7 may add up by chance, so only a row that is also named like a total is left out.
@@ -193,10 +192,10 @@ class QuantityReader {
     const double value = given.value_or(median_of(std::move(known)));
     std::ranges::replace_if(
         values_, [](double number) { return std::isnan(number); }, value);
-    warn_of_input(table_.path(), fmt::format(R"(column "{}" has no value in {}; {}{}{} stands in, as "missing" says)",
-                                             name_, gaps_.text(), given ? "" : "the median of ",
-                                             format_rounded_quantity(value, cell_.dimension),
-                                             options_.round_trip == true ? " one way" : ""));
+    warn_of_input(table_.path(),
+                  fmt::format(R"(column "{}" has no value in {}; {}{}{} stands in, as "missing" says)", name_,
+                              gaps_.text(), given ? "" : "the median of ",
+                              format_rounded_quantity(value, cell_.dimension), is_round_trip_ ? " one way" : ""));
   }
 
   const CsvColumn::Options& options_;
@@ -206,6 +205,7 @@ class QuantityReader {
   std::size_t column_;
   std::string name_;
   QuantityCells cells_;
+  bool is_round_trip_;
   std::optional<TaskPeriods> periods_;
   std::optional<UnansweredPings> unanswered_;
   LineList gaps_, bare_, stated_;  // The last two have numbers without and with a unit.

@@ -50,7 +50,8 @@ Description<T>&& describe_quantity_column(Description<T>&& description) {
                                              "Divisor of every value, such as 1e18 for stakes with 18 decimals.",
                                              {.range = above(0)})
       .template field<std::optional<bool>>("round_trip", &T::round_trip,
-                                           "Whether the cells are times there and back, which are halved.")
+                                           "Whether the cells are times there and back, which are halved. Default: "
+                                           R"(true for a latency whose column has a name such as "rtt" or "ping".)")
       .template field<std::optional<Value>>("where", &T::where, kWhereText)
       .template field<std::optional<std::string>>("distinct", &T::distinct, kDistinctText)
       .template field<std::optional<std::string>>("count_column", &T::count_column, kCountColumnText)

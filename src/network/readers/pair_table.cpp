@@ -8,6 +8,7 @@
 #include "stakemine/core/nearest_name.hpp"
 
 #include "config/known_units.hpp"
+#include "config/table/column_roles.hpp"
 #include "config/table/commented_rows.hpp"
 #include "config/table/row_filter.hpp"
 #include "config/table/unanswered_pings.hpp"
@@ -33,10 +34,23 @@ std::vector<config::QuantityCells> cells_from(const config::TableReader& table, 
   return cells;
 }
 
+bool has_round_trips(const MatrixFile& file, config::Dimension dimension) {
+  if (file.round_trip) return *file.round_trip;
+  if (dimension != config::Dimension::duration || !file.columns) return false;
+  const std::string& column = file.columns->back();
+  if (!config::is_name_of_round_trip(column)) return false;
+  note_input(file.path.path,
+             fmt::format(R"(column "{}" is halved, unless "round_trip" is false)", config::shown_text(column)));
+  return true;
+}
+
 }  // namespace
 
 PairTable::PairTable(const MatrixFile& file, const config::FieldOptions& values)
-    : path_(file.path.path), values_(values), is_round_trip_(file.round_trip), fills_gaps_(file.missing.has_value()) {
+    : path_(file.path.path),
+      values_(values),
+      is_round_trip_(has_round_trips(file, values.dimension)),
+      fills_gaps_(file.missing.has_value()) {
   if (file.missing) stand_in_ = config::stand_in_of(*file.missing, values_);
   if (file.unit) config::check_unit(path_, *file.unit, values_.dimension);
   const config::TableFormat format = file.format.value_or(config::TableFormat{});

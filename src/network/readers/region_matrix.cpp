@@ -30,7 +30,8 @@ const config::ObjectDescription& MatrixFile::description() {
                  "For a table with one pair in each row: the names of the columns of source, destination and value. "
                  "Repeated pairs are averaged.")
           .field("round_trip", &MatrixFile::round_trip,
-                 "Whether the latencies are round-trip times. Both directions then get half the mean of the pair.")
+                 "Whether the latencies are round-trip times. Both directions then get half the mean of the pair. "
+                 R"(Default: true if the last of "columns" has a name such as "rtt" or "ping".)")
           .field("missing", &MatrixFile::missing, config::kMissingText)
           .field("format", &MatrixFile::format, "How the table is written. Default: as the file shows.")
           .check([](const MatrixFile& file, const config::ReportError& report_error) {
@@ -73,7 +74,7 @@ void read_matrix_file(network::MatrixFile& file, const Value& value, const Field
   const std::size_t errors_before = reader.error_count();
   Codec<network::MatrixFile>::read(file, value, options, reader);
   if (reader.error_count() > errors_before) return;
-  if (file.round_trip && options.dimension != Dimension::duration) {
+  if (file.round_trip == true && options.dimension != Dimension::duration) {
     reader.error_at("round_trip", value, "is only for latencies; remove it");
     return;
   }

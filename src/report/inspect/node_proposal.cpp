@@ -159,8 +159,8 @@ class MinerProposal {
                                                table_.header()[*column], key));
   }
 
-  [[nodiscard]] bool has_round_trips(std::size_t column) const {
-    return config::is_name_of_round_trip(table_.header()[column]) || column == column_of_average_pings(table_);
+  [[nodiscard]] bool has_unnamed_round_trips(std::size_t column) const {
+    return column == column_of_average_pings(table_) && !config::is_name_of_round_trip(table_.header()[column]);
   }
 
   [[nodiscard]] bool has_unanswered_pings(std::size_t column) const {
@@ -220,7 +220,7 @@ class MinerProposal {
       remark = is_of_shadow ? "; the unit is that of Shadow" : "; the unit is a guess";
     }
     const bool is_latency = quantity.role == ColumnRole::latency;
-    if (is_latency && has_round_trips(column)) options.round_trip = true;
+    if (is_latency && has_unnamed_round_trips(column)) options.round_trip = true;
     if (is_latency && has_unanswered_pings(column)) options.missing = "median";
     const config::FieldOptions cell{.dimension = dimension,
                                     .range = is_latency ? config::at_least(0) : config::above(0)};

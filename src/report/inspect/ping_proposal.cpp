@@ -186,6 +186,7 @@ class MeasuredValues {
 
   [[nodiscard]] const network::PairTable& table() const { return *file_.table; }
   [[nodiscard]] bool is_time() const { return dimension_ == config::Dimension::duration; }
+  [[nodiscard]] bool is_round_trip() const { return file_.round_trip.value_or(false); }
 
   [[nodiscard]] std::string description() const {
     std::string text =
@@ -193,8 +194,8 @@ class MeasuredValues {
     if (!is_time()) {
       text += " are taken for bandwidths.\n";
     } else {
-      text += file_.round_trip ? " are taken for round trips; if they are one way, remove \"round_trip\".\n"
-                               : " are taken for one way; if they are round trips, add \"round_trip\": true.\n";
+      text += is_round_trip() ? " are taken for round trips; if they are one way, set \"round_trip\" to false.\n"
+                              : " are taken for one way; if they are round trips, add \"round_trip\": true.\n";
     }
     return is_unit_guessed_ ? fmt::format("{}The unit \"{}\" is a guess.\n", text, *file_.unit) : text;
   }
@@ -204,7 +205,8 @@ class MeasuredValues {
     config::Value section = section_of_file(file_.path.path, *file_.format);
     if (file_.columns) section.set("columns", config::Value::Array(file_.columns->begin(), file_.columns->end()));
     if (file_.unit) section.set("unit", *file_.unit);
-    if (file_.round_trip) section.set("round_trip", true);
+    const bool is_named_so = is_time() && file_.columns && config::is_name_of_round_trip(file_.columns->back());
+    if (is_round_trip() != is_named_so) section.set("round_trip", is_round_trip());
     if (table().needs_stand_in(regions)) section.set("missing", *file_.missing);
     (void)table().rows_for(regions, 0);
     return config::to_json(section);
