@@ -121,13 +121,11 @@ TEST_F(Tables, TheFormatOverridesEachFinding) {
   EXPECT_EQ(parse_table_format({"sheet=2024", "separator=;"}).sheet, "2024");
 }
 
-TEST_F(Tables, AnAmbiguousNumberFollowsItsColumnOrGetsAWarning) {
+TEST_F(Tables, AnAmbiguousNumberFollowsItsColumnOrIsRefused) {
   EXPECT_THAT(read("a;b\nx;1.234\ny;2,5\n")[1], ElementsAre("x", "1234"));
   EXPECT_EQ(input.notes().find("warning"), std::string::npos);
-  EXPECT_THAT(read("a,b\nx,\"1,234\"\n")[1], ElementsAre("x", "1234"));
-  EXPECT_THAT(input.notes(), HasSubstr(R"(column "b" looks like numbers with thousands separators)"));
-  EXPECT_THAT(read("a;b\nx;1.234\n")[1], ElementsAre("x", "1.234"));
-  EXPECT_THAT(input.notes(), HasSubstr(R"(column "b" looks like numbers with thousands separators)"));
+  EXPECT_THAT(error("a,b\nx,\"1,234\"\n"), HasSubstr(R"("1,234" is ambiguous)"));
+  EXPECT_THAT(error("a;b\nx;1.234\n"), HasSubstr(R"("1.234" is ambiguous)"));
   EXPECT_THAT(read("a,b\nx,1.234\n")[1], ElementsAre("x", "1.234"));
   EXPECT_EQ(input.notes(), "");
 }

@@ -128,9 +128,9 @@ TEST(Hospital, InspectWarnsOfLaboratoryValuesThatItCannotRead) {
     csv << row % 3 << ';' << (row % 9 == 0 ? "<5" : std::to_string(row % 70) + ",5") << ';'
         << (row % 8 == 0 ? "fehlt" : std::to_string(row % 40) + ",1") << ";4." << 100 + row << ';' << row % 2 << '\n';
   const ScratchFolder folder;
-  const Outcome inspected = run_program({"inspect", folder.write("laboratory.csv", csv.str())});
-  EXPECT_THAT(inspected.err, AllOf(HasSubstr("guess that \"Verstorben\""), HasSubstr("\"<5\" looks like a limit"),
-                                   HasSubstr("\"Leukozyten\" looks like numbers")));
+  const Outcome inspected =
+      run_program({"inspect", folder.write("laboratory.csv", csv.str()), "--format", "decimal_comma=true"});
+  EXPECT_THAT(inspected.err, AllOf(HasSubstr("guess that \"Verstorben\""), HasSubstr("\"<5\" looks like a limit")));
   EXPECT_FALSE(json::parse(inspected.out)["task"]["data"].contains("text_columns"));
 }
 

@@ -12,7 +12,7 @@
 /// - Empty rows, comments and repeated headers are skipped. Spaces around texts do not count. A row that begins with
 ///   "#" and has all its fields is not skipped.
 /// - Numbers may have a decimal comma, thousands separators, a plus sign, and one currency or unit in a column. The
-///   first 1,000 rows of its column decide what "1,234" means.
+///   first 1,000 rows of its column decide what "1,234" means. If they do not, it is refused.
 #pragma once
 
 #include "stakemine/config/cell_text.hpp"
@@ -94,7 +94,7 @@ class TableReader {
   [[nodiscard]] CellType type(std::size_t column) const;
   /// The field as a finite number, without the unit of its column. \throws UserError if it is missing or no number.
   [[nodiscard]] double number(std::size_t column) const;
-  /// The field as a finite number with any unit; absent if it is none.
+  /// The field as a finite number with any unit; absent if it is none. \throws UserError if it is ambiguous.
   [[nodiscard]] std::optional<NumberWithUnit> number_with_unit(std::size_t column) const;
   /// Reads a clean text like number(), but returns nothing instead of an error, and writes no notes. The text of the
   /// current field is read with that field's type.

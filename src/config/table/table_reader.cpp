@@ -42,6 +42,14 @@ bool parse_with_decimal_comma(std::string_view text, double& number) {
   return parse_number({with_point.data(), text.size()}, number);
 }
 
+std::string refusal_of_ambiguous_number(std::string_view text) {
+  const WrittenNumber number = read_written_number(text);
+  return fmt::format(
+      R"("{}" is ambiguous; beside "path", write "format": {{"decimal_comma": false}} if it is {}, or true if it is {} )"
+      "(`inspect` and `predict` take --format decimal_comma=false)",
+      shown_text(text), number.with_point.value_or(0), number.with_comma.value_or(0));
+}
+
 CsvReader records_of(const TextFile& file, const TableLayout& layout) {
   if (layout.sheet != nullptr) return CsvReader{layout.sheet};
   return {file.bytes, layout.separator == TableSeparator::spaces ? '\t' : static_cast<char>(layout.separator)};
@@ -242,6 +250,7 @@ std::optional<NumberWithUnit> TableReader::read_number(std::size_t column, std::
 std::optional<NumberWithUnit> TableReader::number_with_unit(std::size_t column) const {
   Remark remark = Remark::none;
   std::optional<NumberWithUnit> number = read_number(column, text(column), remark);
+  if (remark == Remark::assumed_mark) throw records_.error(column, refusal_of_ambiguous_number(text(column)));
   tell(column, remark);
   return number;
 }
@@ -289,10 +298,6 @@ void TableReader::tell(std::size_t column, Remark remark) const {
   if (remark == Remark::dropped_unit) {
     note_input(path(),
                fmt::format(R"(column "{}": its numbers are read without the "{}")", name, shown_text(style.unit)));
-  } else if (remark == Remark::assumed_mark) {
-    warn_of_input(path(),
-                  fmt::format(R"(column "{}" looks like numbers with thousands separators or with three decimals: {})",
-                              name, reading));
   } else {
     warn_of_input(path(), fmt::format(R"(column "{}" has numbers with a decimal {}, unlike the first rows: {})", name,
                                       style.has_decimal_comma ? "point" : "comma", reading));

@@ -195,7 +195,7 @@ struct Profiler {
           continue;
         }
         readings[places[i]].add(text, reader.parse(i, text));
-        if (rows <= kRowsWithWarnings) (void)reader.number_with_unit(i);  // warns of a doubtful decimal mark
+        if (rows <= kRowsWithWarnings) (void)reader.number_with_unit(i);  // refuses an ambiguous decimal mark
         add_value(text, column);
       }
     });
