@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""In every kind of table, a row that is commented out is either skipped or named."""
+"""In every kind of table, a row that is commented out is either skipped or refused."""
 
 import json
 import subprocess
@@ -90,7 +90,7 @@ class Links(Comments):
 
 
 class OtherTables(Comments):
-    def test_the_result_names_the_line(self):
+    def test_the_refusal_names_the_line(self):
         for lines in (
             ["name,stake,latency_ms", "alder,100,5", "#cedar,5000,7", "elm,100,9"],
             [",Oslo,Lima,Pune", "Oslo,0,200,120", "#Lima,200,0,300", "Pune,120,300,0"],
@@ -98,15 +98,15 @@ class OtherTables(Comments):
             ["task,duration_s", "a,5", "#b,700", "c,9"],
         ):
             with self.subTest(lines[0]):
-                self.run_lines(lines)
-                self.assert_warned("line 3 may be a comment")
+                Path("file.txt").write_text("".join(f"{line}\n" for line in lines))
+                self.assertIn('"#" begins line 3', self.command("inspect", "file.txt", status=2).stderr)
+                self.run_lines(lines, "--format=comments=false")
 
-    def test_a_node_stays_also_in_a_workbook(self):
+    def test_a_workbook_is_refused_too(self):
         self.need_workbooks()
         rows = [["name", "stake"], ["alder", 1], ["#cedar", 50], ["elm", 2]]
         for path in (write_csv("a.csv", rows), write_workbook("a.xlsx", rows)):
-            self.assertEqual([float(row["stake"]) for row in self.read_column(path)[0]], [1, 50, 2])
-            self.assert_warned("line 3 may be a comment")
+            self.assertIn('"#" begins line 3', self.read_column(path, status=2)[1])
 
     def test_evident_names_get_no_warning(self):
         for lines in (
@@ -123,13 +123,14 @@ class OtherTables(Comments):
         _, said = self.read_column(write_csv("a.csv", [["stake"], [1], ["#50"], [2]]), status=2)
         self.assertRegex(said, "a.csv:3: .*if this line is a comment, remove it")
 
-    def test_all_parts_of_learning_data_give_one_warning(self):
+    def test_all_parts_of_learning_data_give_one_refusal(self):
         rows = [[f"patient {i:0200}", *row[1:]] for i, row in enumerate(patients(24_000))]
         for row in rows[8::3000]:
             row[0] = f"#{row[0]}"
         data = {"type": "csv", "path": write_csv("a.csv", [HEADER, *rows]), "label": "outcome", "ignore": HEADER[:1]}
-        self.run_config({"seed": 1, "rounds": 1, "task": {"type": "learning", "data": data}, "miners": [{"count": 2}]})
-        self.assert_warned("lines 10, 3010, 6010, 9010, 12010 and 3 more may be comments")
+        config = {"seed": 1, "rounds": 1, "task": {"type": "learning", "data": data}, "miners": [{"count": 2}]}
+        said = self.run_config(config, status=2).stderr
+        self.assertIn('"#" begins lines 10, 3010, 6010, 9010, 12010 and 3 more', said)
 
 
 if __name__ == "__main__":

@@ -23,6 +23,7 @@ struct TableFormat {
   std::optional<std::uint64_t> header_line{};  ///< counted from 1; 0: the table has no header
   std::optional<std::string> sheet{};          ///< of a workbook
   std::optional<std::string> list{};           ///< of a JSON file: the keys that lead to it, joined by full stops
+  std::optional<bool> comments{};              ///< whether a full row that begins with "#" is skipped
   static const ObjectDescription& description();
 };
 

@@ -10,7 +10,7 @@
 ///   skipped. Columns without a header are named column_1, column_2 and so on, and equal names get the ends _2, _3 and
 ///   so on.
 /// - Empty rows, comments and repeated headers are skipped. Spaces around texts do not count. A row that begins with
-///   "#" and has all its fields is not skipped.
+///   "#" and has all its fields is skipped only if the format says so.
 /// - Numbers may have a decimal comma, thousands separators, a plus sign, and one currency or unit in a column. The
 ///   first 1,000 rows of its column decide what "1,234" means. If they do not, it is refused.
 #pragma once
@@ -67,6 +67,8 @@ class TableReader {
   [[nodiscard]] TableSeparator separator() const;
   /// Whether the table has decimal commas and no decimal points.
   [[nodiscard]] bool has_decimal_comma() const;
+  /// As TableFormat::comments.
+  [[nodiscard]] std::optional<bool> has_comments() const;
   /// As TextFile::whole_bytes.
   [[nodiscard]] std::uint64_t whole_bytes() const noexcept { return whole_bytes_; }
   /// Whether the column has neither a name nor a text in the first rows, as when each line ends with a separator.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "config/table/commented_rows.hpp"
 
+#include "stakemine/core/error.hpp"
 #include "stakemine/core/input_notes.hpp"
 
 #include "config/document_scope.hpp"
@@ -11,11 +12,14 @@
 
 namespace stakemine::config {
 
-bool may_be_comment(const TableReader& table) {
-  const CsvReader& records = table.records();
+bool begins_with_comment_mark(const CsvReader& records) {
   if (records.row().empty() || records.row().front().find('#') == std::string_view::npos) return false;
   const std::string_view first = trimmed(records.row().front());
   return first.starts_with('#') && !is_spreadsheet_error(first) && !records.begins_with_quote();
+}
+
+bool may_be_comment(const TableReader& table) {
+  return begins_with_comment_mark(table.records()) && !table.has_comments().has_value();
 }
 
 void PossibleComments::check_row(const TableReader& table) {
@@ -31,11 +35,12 @@ void PossibleComments::append(const PossibleComments& later) {
   has_other_rows_ = has_other_rows_ || later.has_other_rows_;
 }
 
-void PossibleComments::warn(const std::string& path) const {
+void PossibleComments::refuse(const std::string& path) const {
   if (lines_.size() == 0 || !has_other_rows_) return;
-  warn_of_input(path,
-                fmt::format(R"({} may be {}; remove a comment, or in CSV put a name with "#" in quotes)", lines_.text(),
-                            lines_.size() == 1 ? "a comment, but counts as a row" : "comments, but count as rows"));
+  throw UserError(fmt::format(
+      R"({}: "#" begins {}, which may be a comment or data; beside "path", write "format": {{"comments": true}} to )"
+      R"(skip such rows, or false to read them (`inspect` and `predict` take --format comments=true))",
+      path, lines_.text()));
 }
 
 bool LinkRows::next() {

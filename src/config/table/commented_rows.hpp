@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Handles rows that begin with "#" and have all their fields. Such a row is either commented out, or begins with a
-/// name such as "#1". TableReader passes it on, because the answer depends on the kind of table.
+/// name such as "#1". Unless the format decides, TableReader passes it on, because the answer depends on the kind of
+/// table.
 #pragma once
 
 #include "stakemine/config/table_reader.hpp"
@@ -17,17 +18,19 @@ namespace stakemine::config {
 
 /// Returns whether the current row begins with "#". A field in quotes is never a comment, and neither is a text from
 /// JSON.
+[[nodiscard]] bool begins_with_comment_mark(const CsvReader& records);
+/// Returns whether the current row begins so, and the table's format does not say what that means.
 [[nodiscard]] bool may_be_comment(const TableReader& table);
 
-/// Collects the lines of such rows for a reader that keeps them.
+/// Collects the lines of such rows for a reader that cannot tell a comment from a name.
 class PossibleComments {
  public:
   /// Call it for each row that is used.
   void check_row(const TableReader& table);
   /// Adds the rows of the next part of the same table.
   void append(const PossibleComments& later);
-  /// Names the lines in a warning, unless all rows begin with "#".
-  void warn(const std::string& path) const;
+  /// \throws UserError that names the lines, unless no row or every row begins with "#".
+  void refuse(const std::string& path) const;
 
  private:
   LineList lines_;

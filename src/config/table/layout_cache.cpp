@@ -20,9 +20,9 @@ struct KnownLayout {
   InputTranscript notes{};
 
   [[nodiscard]] auto key() const {
-    const auto& [separator, decimal_comma, encoding, header_line, sheet, list] = request.text.format;
+    const auto& [separator, decimal_comma, encoding, header_line, sheet, list, comments] = request.text.format;
     return std::tie(path, request.text.column, request.usual_separator, request.usual_decimal_comma, separator,
-                    decimal_comma, encoding, header_line, sheet, list, head);
+                    decimal_comma, encoding, header_line, sheet, list, comments, head);
   }
 };
 

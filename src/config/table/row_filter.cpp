@@ -88,7 +88,7 @@ bool RowFilter::next() {
     return true;
   }
   report();
-  comments_.warn(table_.path());
+  comments_.refuse(table_.path());
   return false;
 }
 

@@ -32,6 +32,9 @@ const ObjectDescription& TableFormat::description() {
           .field("header_line", &Self::header_line,
                  "The line that names the columns, counted from 1. 0: there is none, and the columns are named "
                  "column_1, column_2 and so on.")
+          .field("comments", &Self::comments,
+                 R"(Whether a row that begins with "#" and has all its fields is a comment (true) or data (false). )"
+                 "Default: it is refused, except in a list of links.")
           .field("list", &Self::list, R"(The list of a JSON file that has several, such as "result.current".)")
           .field("sheet", &Self::sheet, "The sheet of an xlsx file. Default: the largest that has the wanted column.");
   return described;

@@ -208,10 +208,12 @@ TableLayout layout_of(const std::string& path, const TableRequest& request, Tabl
     // Short records are left out, so that the sample cannot take much more memory than the head.
     if (record.reach > layout.names.size() || 2 * record.cells.size() < layout.names.size()) continue;
     if (record.cells == layout.names) continue;
+    if (request.text.format.comments == true && begins_comment(record.cells.front())) continue;
     record.cells.resize(layout.names.size());
     layout.sample.push_back(std::move(record.cells));
     layout.sample_lines.push_back(record.line);
   }
+  layout.has_comments = request.text.format.comments;
   index_names(path, request.text.column, layout);
   find_number_styles(path, request, layout);
   return layout;

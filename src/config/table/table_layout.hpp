@@ -37,8 +37,9 @@ struct TableLayout {
   std::vector<std::vector<std::string>> sample;  ///< [rows, columns] the clean texts of the first rows
   std::vector<std::uint64_t> sample_lines;       ///< [rows]
   std::vector<NumberStyle> styles;
-  bool has_decimal_comma = false;  ///< a column has one, and none has a decimal point
-  std::vector<bool> is_empty;      ///< the column has no name, and no text in the sample
+  bool has_decimal_comma = false;    ///< a column has one, and none has a decimal point
+  std::optional<bool> has_comments;  ///< as TableFormat::comments
+  std::vector<bool> is_empty;        ///< the column has no name, and no text in the sample
   std::unordered_map<std::string, std::size_t> by_name;
   std::unordered_multimap<std::string, std::size_t> by_key;  ///< by name_key()
 };

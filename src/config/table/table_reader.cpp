@@ -111,6 +111,10 @@ bool TableReader::has_decimal_comma() const {
   return layout_->has_decimal_comma;
 }
 
+std::optional<bool> TableReader::has_comments() const {
+  return layout_->has_comments;
+}
+
 bool TableReader::is_empty_column(std::size_t column) const {
   return layout_->is_empty[column];
 }
@@ -160,6 +164,7 @@ bool TableReader::is_skipped() const {
   const std::string_view first = trimmed(row.front());
   if (first.empty() && header().size() > 1 && std::ranges::all_of(row, is_blank))
     return layout_->sheet == nullptr || !layout_->sheet->row_has(line(), CellType::formula_without_value);
+  if (has_comments() == true && begins_with_comment_mark(records_)) return true;
   if (row.size() != header().size()) {
     if (row.size() == 1 && first == "*") {  // Some lists of servers end with this mark.
       note_input(path(), R"(lines that have only "*" are skipped)");

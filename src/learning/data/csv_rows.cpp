@@ -300,7 +300,7 @@ std::optional<CsvRows> load_parts(const TableReader& whole, const CsvParts& part
   const auto exceeds = [](const LabelIndex& texts) { return texts.names().size() > CsvSource::kMostTexts; };
   if (all.classes.index.names().size() > CsvSource::kMostClasses || std::ranges::any_of(all.texts, exceeds))
     return std::nullopt;
-  all_comments.warn(whole.path());
+  all_comments.refuse(whole.path());
   return all;
 }
 
@@ -332,7 +332,7 @@ CsvRows load_in_order(TableReader& reader, const CsvLoad& load, Matrix& fields) 
   config::PossibleComments comments;
   CsvRows rows = RecordReader{reader, load, &problems}.read(row_of, comments);
   problems.throw_if_any(reader.path());
-  comments.warn(reader.path());
+  comments.refuse(reader.path());
   return rows;
 }
 
