@@ -4,7 +4,7 @@ stakemine_module(NAME config
     csv.cpp csv_parts.cpp distribution/constant.cpp distribution/empirical.cpp distribution/explicit.cpp
     distribution/exponential.cpp distribution/lognormal.cpp distribution/normal.cpp distribution/pareto.cpp
     distribution/uniform.cpp distribution/zipf.cpp json.cpp json_writer.cpp number_text.cpp quantity.cpp
-    table/cell_text.cpp table/number_styles.cpp table/quantity_column.cpp table/sheet.cpp table/table_reader.cpp
+    table/cell_text.cpp table/named_column.cpp table/number_styles.cpp table/quantity_column.cpp table/sheet.cpp table/table_reader.cpp
     table/quantity_cells.cpp table/text_file.cpp table/written_number.cpp value.cpp distribution/by_stake.cpp
     struct_walk.cpp table/dates.cpp table/commented_rows.cpp
   SETUP_SOURCES

@@ -11,7 +11,9 @@ namespace stakemine::experiment {
 
 void check_network(const ExperimentConfig& config, config::Reader& reader) {
   const auto model = config.network.make();
-  const auto lists_places = [](const auto& group) { return group.table != nullptr && group.table->place; };
+  const auto lists_places = [](const auto& group) {
+    return group.table != nullptr && !group.table->place.value_or("").empty();
+  };
   if ((std::ranges::any_of(config.miners, lists_places) || std::ranges::any_of(config.validators, lists_places)) &&
       model->places().empty())
     reader.error_at("network", config::Value{},

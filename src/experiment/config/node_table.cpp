@@ -7,7 +7,7 @@
 
 #include "config/old_names.hpp"
 #include "config/struct_walk.hpp"
-#include "config/table/quantity_cells.hpp"
+#include "config/table/named_column.hpp"
 #include "config/table/row_filter.hpp"
 #include "config/written_paths.hpp"
 #include "experiment/config/repeated_names.hpp"
@@ -32,15 +32,26 @@ constexpr std::array kNodeColumns{
     NodeColumn{"work_cost", &NodeTable::work_cost}, NodeColumn{"capacity", &NodeTable::capacity},
     NodeColumn{"confirmed", &NodeTable::confirmed}};
 
-void read_names_and_places(NodeTable& nodes) {
+config::TableReader open_node_table(const NodeTable& nodes) {
   if (!config::FileStamp::of(nodes.path.path).is_regular)
     throw UserError(
         fmt::format("{}: is a pipe, which can be read only once; save the table as a file", nodes.path.path));
-  config::TableReader table{
+  return config::TableReader{
       nodes.path.path,
       {.text = {.format = nodes.format.value_or(config::TableFormat{}), .column = nodes.name.value_or("")}}};
-  const std::optional<std::size_t> name = nodes.name ? table.column_index(*nodes.name) : table.find_column("name");
-  const std::size_t place_column = nodes.place ? table.column_index(*nodes.place) : 0;
+}
+
+// The column that the config names, or else the one that is named like the key. An empty name stands for none.
+std::optional<std::size_t> column_of_texts(const config::TableReader& table, std::string_view key,
+                                           const std::optional<std::string>& named) {
+  if (!named) return table.find_column(key);
+  if (named->empty()) return std::nullopt;
+  return table.column_index(*named);
+}
+
+void read_names_and_places(config::TableReader& table, NodeTable& nodes) {
+  const std::optional<std::size_t> name = column_of_texts(table, "name", nodes.name);
+  const std::optional<std::size_t> place = column_of_texts(table, "place", nodes.place);
   std::uint64_t total_line = 0;
   std::uint64_t taken_rows = 0;
   config::LineList unplaced;
@@ -60,9 +71,9 @@ void read_names_and_places(NodeTable& nodes) {
       nodes.names.insert(nodes.names.end(), rows.copies(), std::string{table.text(*name)});
       if (!nodes.count_column) repeated.add(table.text(*name));
     }
-    if (!nodes.place) continue;
-    nodes.places.insert(nodes.places.end(), rows.copies(), std::string{table.text(place_column)});
-    if (table.text(place_column).empty()) unplaced.add(table.line());
+    if (!place) continue;
+    nodes.places.insert(nodes.places.end(), rows.copies(), std::string{table.text(*place)});
+    if (table.text(*place).empty()) unplaced.add(table.line());
   }
   if (nodes.rows == 0) throw UserError(fmt::format("{}: has no rows; expected one for each node", table.path()));
   repeated.warn(table.path());
@@ -84,6 +95,71 @@ config::Value distribution_of_column(const config::Value& column, const config::
   return distribution;
 }
 
+// Reads the quantities of a group from the columns of its table.
+class GroupColumns {
+ public:
+  GroupColumns(const config::ObjectDescription& description, void* group, const config::Value& document,
+               NodeTable& nodes, config::Reader& reader)
+      : description_(description), group_(group), document_(document), nodes_(nodes), reader_(reader) {}
+
+  void read_written(const char* key, const config::Value& column) {
+    if (column.is_null()) return;
+    const config::Field* const field = description_.find(key);
+    if (field == nullptr) {
+      reader_.error(column, "is only for miners; remove it");
+    } else if (column.find("path") != nullptr || column.find("where") != nullptr) {
+      reader_.error(column, R"(would have other rows than its table; move "path" and "where" to the table)");
+    } else if (column.find("distinct") != nullptr || column.find("count_column") != nullptr) {
+      reader_.error(column, R"(would have other rows than its table; move "distinct" and "count_column" to the table)");
+    } else if (document_.find(key) != nullptr) {
+      note_input(nodes_.path.path, fmt::format(R"(a group's own "{}" replaces the column of its table)", key));
+    } else {
+      read_column(*field, column);
+    }
+  }
+
+  // Reads the column that is named like the key, if the table has one.
+  void read_by_name(const char* key, const config::TableReader& table) {
+    const config::Field* const field = description_.find(key);
+    if (field == nullptr || document_.find(key) != nullptr) return;
+    const std::size_t errors = reader_.error_count();
+    try {
+      const std::optional<std::string> name = column_named_like(table, key, field->options().dimension);
+      if (!name) return;
+      config::Value column{*name};
+      column.line = written().line;
+      read_column(*field, column);
+    } catch (const UserError& error) {
+      reader_.error(written(), error.lines().front());
+      return;
+    }
+    if (reader_.error_count() > errors)
+      reader_.error(written(),
+                    fmt::format(R"(is read because of the column's name; "{}": null leaves it unread)", key));
+  }
+
+ private:
+  [[nodiscard]] const config::Value& written() const { return *document_.find("table"); }
+
+  void read_column(const config::Field& field, const config::Value& column) {
+    field.read(group_, distribution_of_column(column, written()), reader_);
+    config::ValueBuilder resolved;
+    field.write(group_, resolved);
+    nodes_.derived[field.name()] = config::to_json(resolved.take());
+  }
+
+  const config::ObjectDescription& description_;
+  void* group_;
+  const config::Value& document_;
+  NodeTable& nodes_;
+  config::Reader& reader_;
+};
+
+// A resolved config writes no null for a text, so an empty name stands for it.
+void keep_null_as_empty(const config::Value& table, std::string_view key, std::optional<std::string>& column) {
+  if (const config::Value* const value = table.find(key); value != nullptr && value->is_null()) column = "";
+}
+
 }  // namespace
 
 void RepeatedNames::add(std::string_view name) {
@@ -102,7 +178,8 @@ void RepeatedNames::warn(const std::string& path) {
 
 const config::ObjectDescription& NodeTable::description() {
   constexpr std::string_view kColumn =
-      R"(A column's name, or an object with "column" and other options of the distribution "csv".)";
+      R"(A column's name, or an object with "column" and other options of the distribution "csv". null: none. )"
+      "Default: the column that is named like this key.";
   static const auto described =
       config::Description<NodeTable>("node_table", "A table with one row for each node of a group.")
           .field("path", &NodeTable::path,
@@ -115,8 +192,13 @@ const config::ObjectDescription& NodeTable::description() {
           .field("draw", &NodeTable::draw,
                  "Whether nodes draw their values, each column by itself. They then have no names, and may be more "
                  "than the rows.")
-          .field("name", &NodeTable::name, R"(The column with the nodes' names. Default: "name", if there is one.)")
-          .field("place", &NodeTable::place, "The column with each node's region, or its node of a graph.")
+          .field("name", &NodeTable::name,
+                 R"(The column with the nodes' names. null: none. Default: "name", if there is one.)",
+                 {.null_is_absent = true})
+          .field(
+              "place", &NodeTable::place,
+              R"(The column with each node's region, or its node of a graph. null: none. Default: "place", if there is one.)",
+              {.null_is_absent = true})
           .field("stake", &NodeTable::stake, kColumn)
           .field("speed", &NodeTable::speed, kColumn)
           .field("latency", &NodeTable::latency, kColumn)
@@ -137,29 +219,25 @@ std::shared_ptr<const NodeTable> read_node_table(const config::ObjectDescription
   const std::size_t errors = reader.error_count();
   auto table = std::make_shared<NodeTable>();
   NodeTable::description().read(table.get(), *written, reader);
+  if (reader.error_count() > errors) return nullptr;
+  keep_null_as_empty(*written, "name", table->name);
+  keep_null_as_empty(*written, "place", table->place);
+  std::optional<config::TableReader> file;
   try {
-    if (reader.error_count() == errors) read_names_and_places(*table);
+    file.emplace(open_node_table(*table));
+    read_names_and_places(*file, *table);
   } catch (const UserError& error) {
     reader.error(*written, error.lines().front());
+    return nullptr;
   }
+  GroupColumns columns{description, group, document, *table, reader};
   for (const auto& [key, member] : kNodeColumns) {
-    const std::optional<config::Value>& column = (*table).*member;
-    if (!column || reader.error_count() > errors) continue;
+    if (reader.error_count() > errors) break;
     const auto in_column = reader.enter(key);
-    const config::Field* const field = description.find(key);
-    if (field == nullptr) {
-      reader.error(*column, "is only for miners; remove it");
-    } else if (column->find("path") != nullptr || column->find("where") != nullptr) {
-      reader.error(*column, R"(would have other rows than its table; move "path" and "where" to the table)");
-    } else if (column->find("distinct") != nullptr || column->find("count_column") != nullptr) {
-      reader.error(*column, R"(would have other rows than its table; move "distinct" and "count_column" to the table)");
-    } else if (document.find(key) != nullptr) {
-      note_input(table->path.path, fmt::format(R"(a group's own "{}" replaces the column of its table)", key));
+    if (const std::optional<config::Value>& column = (*table).*member) {
+      columns.read_written(key, *column);
     } else {
-      field->read(group, distribution_of_column(*column, *written), reader);
-      config::ValueBuilder resolved;
-      field->write(group, resolved);
-      table->derived[key] = config::to_json(resolved.take());
+      columns.read_by_name(key, *file);
     }
   }
   if (document.find("count") == nullptr) table->derived["count"] = std::to_string(table->rows);

@@ -22,8 +22,9 @@ struct NodeTable {
   std::optional<config::Value> where{};
   std::optional<std::string> distinct{}, count_column{};
   bool draw = false;
-  std::optional<std::string> name{}, place{};  ///< columns
-  /// The name of a column, or an object with the options of the distribution "csv".
+  std::optional<std::string> name{}, place{};  ///< columns; empty: none
+  /// The name of a column, or an object with the options of the distribution "csv". Null: no column. Absent: the
+  /// column that is named like the key.
   std::optional<config::Value> stake{}, speed{}, latency{}, bandwidth{}, upload{}, download{}, work_cost{}, capacity{},
       confirmed{};
 

@@ -4,6 +4,7 @@
 #include "stakemine/core/input_notes.hpp"
 
 #include "config/table/column_roles.hpp"
+#include "config/table/named_column.hpp"
 #include "config/table/quantity_column.hpp"
 #include "config/table/row_filter.hpp"
 #include "config/table/unanswered_pings.hpp"
@@ -51,6 +52,7 @@ class MinerProposal {
     check_names(columns);
     warn_of_speed_of_one_processor(columns);
     tell_of_guesses(columns);
+    write_only_exceptions();
     return std::move(made_);
   }
 
@@ -59,6 +61,29 @@ class MinerProposal {
     made_.table.set(key, value);
     used_.insert(column);
     made_.description += fmt::format("  {:<10} {}{}\n", key, printable(config::to_json(value)), remark);
+  }
+
+  // A table reads the columns that are named like its keys, so the proposal states only where it differs from that.
+  void write_only_exceptions() {
+    using config::Dimension;
+    for (const char* key : {"stake", "work_cost", "capacity", "confirmed", "place"})
+      write_exception(key, Dimension::none);
+    for (const char* key : {"bandwidth", "upload", "download"}) write_exception(key, Dimension::bandwidth);
+    write_exception("speed", Dimension::speed);
+    write_exception("latency", Dimension::duration);
+  }
+
+  void write_exception(const char* key, config::Dimension dimension) {
+    const std::vector<std::string> named = config::columns_named_like(table_, key, dimension);
+    if (named.empty()) return;
+    const config::Value* const proposed = made_.table.find(key);
+    if (proposed == nullptr) {
+      made_.table.set(key, config::Value{});
+      return;
+    }
+    const config::Value by_name = config::Value::make_object({{"column", named.front()}});
+    if (named.size() == 1 && config::to_json(*proposed) == config::to_json(by_name))
+      std::erase_if(made_.table.object(), [&](const config::Entry& entry) { return entry.key == key; });
   }
 
   void choose_rows(const NodeColumns& columns) {

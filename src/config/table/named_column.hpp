@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Finds the column of a quantity that the config does not name.
+#pragma once
+
+#include "stakemine/config/table_reader.hpp"
+#include "stakemine/config/units.hpp"
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace stakemine::config {
+
+/// Returns the names of the columns that are named like the key. A unit may follow the key, as in "latency_ms".
+[[nodiscard]] std::vector<std::string> columns_named_like(const TableReader& table, std::string_view key,
+                                                          Dimension dimension);
+
+/// Returns the only such column, if there is one. \throws UserError if there are several, or if nothing states the unit
+/// of its numbers.
+[[nodiscard]] std::optional<std::string> column_named_like(const TableReader& table, std::string_view key,
+                                                           Dimension dimension);
+
+}  // namespace stakemine::config
