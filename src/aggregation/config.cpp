@@ -70,8 +70,9 @@ const config::ObjectDescription& AggregationConfig::description() {
           .field("pre", &AggregationConfig::pre,
                  "Steps that change the updates before the rule combines them, in this order.")
           .field("weighting", &AggregationConfig::weighting,
-                 "What determines an update's aggregation weight. samples: rows of data. Default: samples; stake if "
-                 "miners hold the data and any of their groups has a \"stake\".")
+                 "What determines an update's aggregation weight. samples: rows of data. Default: samples. If "
+                 "miners hold the data and any of their groups has a \"stake\": stake, or equal if the clients of a "
+                 "round are drawn by stake.")
           .check(check_order_of_steps)
           .check([](const AggregationConfig& config, const config::ReportError& report_error) {
             if (!config.byzantine_share) return;

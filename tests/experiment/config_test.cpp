@@ -4,6 +4,8 @@
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/core/error.hpp"
 
+#include "experiment/config/weight_source.hpp"
+
 #include <sstream>
 
 #include <gmock/gmock.h>
@@ -104,11 +106,10 @@ TEST(ExperimentConfig, RobustRulesAssumeHostileWeightUnlessToldOtherwise) {
 
 TEST(ExperimentConfig, MinersThatHoldTheDataCountByStakeOnlyIfTheConfigGivesThemStakes) {
   const auto weighting = [](const std::string& placement, const std::string& stake) {
-    return read_config_text(R"({"seed": 1, "rounds": 1, "miners": [{"count": 3}, {)" + stake + R"(}],
+    return weight_source_of(read_config_text(R"({"seed": 1, "rounds": 1, "miners": [{"count": 3}, {)" + stake + R"(}],
         "task": {"type": "learning", "data": "make_blobs", "model": "softmax_regression", "placement": )" +
                                 placement + "}}",
-                            "config")
-        .aggregation.weight_source();
+                            "config"));
   };
   using aggregation::WeightSource;
   EXPECT_EQ(weighting(R"("iid")", ""), WeightSource::samples);

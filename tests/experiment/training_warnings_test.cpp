@@ -44,7 +44,7 @@ TEST(ShiftedWeights, ClientsThatAreDrawnByStakeAreComparedWithStake) {
   for (const std::string sampling : {"stake", "poisson"}) {
     const Changes drawn{R"(/miners=[{"count": 90}, {"stake": 10}])", "/rounds=60",
                         "/task/training/clients_per_round=10", "/task/training/client_sampling=" + sampling};
-    EXPECT_THAT(warnings_with(drawn), HasSubstr("instead of 10.0 % by stake, because `client_sampling`"));
+    EXPECT_THAT(warnings_with(drawn), Not(HasSubstr("aggregation weight")));
     EXPECT_THAT(warnings_with(drawn + Changes{"/aggregation/weighting=equal"}), Not(HasSubstr("aggregation weight")));
   }
 }

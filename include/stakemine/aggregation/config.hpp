@@ -33,7 +33,6 @@ struct AggregationConfig {
 
   static const config::ObjectDescription& description();
 
-  [[nodiscard]] WeightSource weight_source() const { return weighting.value_or(WeightSource::samples); }
   /// The hostile weight according to the two byzantine fields; zero if both are absent.
   [[nodiscard]] HostileWeight hostile() const { return {byzantine_weight.value_or(0), byzantine_share.value_or(0)}; }
   /// Completes the config of a run: sets byzantine_share to 20 %, or to what the rule tolerates if that is less, if the

@@ -87,6 +87,7 @@ class PoissonSampling final : public ClientSampling {
   [[nodiscard]] std::vector<MinerIndex> draw(const ClientDraw& from) const override;
   [[nodiscard]] std::unique_ptr<SparseDraws> prepare(const ClientDraw& from) const override;
   [[nodiscard]] std::optional<std::vector<double>> independent_rates(const ClientDraw& from) const override;
+  [[nodiscard]] RateBy rate_by() const { return options_.by; }
 
  private:
   Options options_;

@@ -24,6 +24,7 @@
 #include "experiment/config/rare_quantity_codec.hpp"
 #include "experiment/config/stop_condition.hpp"
 #include "experiment/config/validator_codec.hpp"
+#include "experiment/config/weight_source.hpp"
 #include "experiment/setup/listed_nodes.hpp"
 #include "experiment/summary/input_notes.hpp"
 
@@ -66,14 +67,13 @@ void check_group(const MinerGroup& group, const ReportError& report_error) {
 }  // namespace
 
 void complete(ExperimentConfig& config, config::Reader& reader) {
-  // Miners that hold the data count by stake if the config gives them stakes, else by rows.
   if (!config.aggregation.weighting && config.exchange.is_gossip())
     config.aggregation.weighting = aggregation::WeightSource::equal;  // groups average their members' models
-  if (!config.aggregation.weighting && config.task.make()->miners_hold_data())
-    config.aggregation.weighting =
-        std::ranges::any_of(config.miners, [](const MinerGroup& group) { return group.stake.has_value(); })
-            ? aggregation::WeightSource::stake
-            : aggregation::WeightSource::samples;
+  // Miners that hold the data and have no stakes count by rows. This must be stored, because all groups get a stake.
+  const bool has_stakes =
+      std::ranges::any_of(config.miners, [](const MinerGroup& group) { return group.stake.has_value(); });
+  if (!config.aggregation.weighting && !has_stakes && config.task.make()->miners_hold_data())
+    config.aggregation.weighting = aggregation::WeightSource::samples;
   for (MinerGroup& group : config.miners)
     if (!group.stake) group.stake = 1;
   divide_rows(config, reader);
@@ -97,7 +97,7 @@ void complete(ExperimentConfig& config, config::Reader& reader) {
   if (reader.error_count() == 0) name_miners_in_traces(config);
   fit_servers_to_miners(config);
   std::uint64_t updates = updates_at_once(config).fewest;
-  if (reader.error_count() == 0 && config.aggregation.weighting == aggregation::WeightSource::equal)
+  if (reader.error_count() == 0 && weight_source_of(config) == aggregation::WeightSource::equal)
     if (const auto clients = config.task.make()->clients())
       updates = std::min<std::uint64_t>(updates, clients->among(config.miner_count()));
   config.aggregation.assume_hostile_share(updates);

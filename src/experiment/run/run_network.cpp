@@ -22,6 +22,7 @@
 #include "experiment/setup/common_grid.hpp"
 #include "experiment/resources/compared_updates.hpp"
 #include "experiment/setup/coordinator_machine.hpp"
+#include "experiment/config/weight_source.hpp"
 #include "experiment/run/faulty_network.hpp"
 #include "experiment/resources/feature_memory.hpp"
 #include "experiment/joining/joining_run.hpp"
@@ -194,7 +195,7 @@ protocol::ProtocolSetup setup_of(const Network& network, const Parts& parts, con
           .allocation_weights = network.allocation_weights(),
           .stake_weighting = network.stake_weighting.get(),
           .aggregator = parts.aggregator.get(),
-          .aggregation_weight_source = config.aggregation.weight_source(),
+          .aggregation_weight_source = weight_source_of(config),
           .hostile = config.aggregation.hostile(),
           .payroll = payroll_setup(config, network.population, *network.reward),
           .protocol = resolved_protocol(config, network.population),

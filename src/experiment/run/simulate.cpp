@@ -14,6 +14,7 @@
 #include "experiment/setup/carried_privacy.hpp"
 #include "experiment/joining/joining_run.hpp"
 #include "experiment/resources/memory_watch.hpp"
+#include "experiment/config/weight_source.hpp"
 #include "experiment/run/network_run.hpp"
 #include "experiment/run/own_work_run.hpp"
 #include "experiment/tally/region_tally.hpp"
@@ -104,7 +105,7 @@ Network build_network(const ExperimentConfig& config, std::shared_ptr<tasks::Tas
                     "\"minimum_stake\", or raise the stakes in /miners",
                     config.file));
   const bool stake_counts =
-      !network.task->miners_hold_data() || config.aggregation.weight_source() == aggregation::WeightSource::stake;
+      !network.task->miners_hold_data() || weight_source_of(config) == aggregation::WeightSource::stake;
   const bool has_no_weight = std::ranges::all_of(network.weights, [](std::uint64_t weight) { return weight == 0; });
   if (has_no_weight && network.stake_weighting->reads_capacities())
     throw UserError(

@@ -66,6 +66,7 @@ bool favours_large_stakes(const learning::ClientsPerRound& clients, const protoc
 
 std::string weights_against_stakes(const Network& network, const NetworkRun& run, std::span<const double> measured) {
   constexpr double kOnceInTwenty = 1.36;  // the critical value of that distance, times the root of the draws
+  if (run.weighting != aggregation::WeightSource::equal) return {};  // The config asks for a second weighting.
   const auto gap_to = [&](std::span<const std::uint64_t> units) {
     std::vector<double> stakes(measured.size());
     for (MinerIndex miner = 0; miner < stakes.size(); ++miner)
@@ -77,10 +78,10 @@ std::string weights_against_stakes(const Network& network, const NetworkRun& run
   const WeightGap gap = gap_to(network.population.stake.units);
   if (!gap.is_wide(by_chance) || (!run.stakes_at_end.empty() && !gap_to(run.stakes_at_end).is_wide(by_chance)))
     return {};
-  return fmt::format("{} by stake, because `client_sampling` draws by stake, {}", gap.text(),
-                     run.weighting == aggregation::WeightSource::equal
-                         ? "but a miner counts at most once a round (`clients_per_round`)"
-                         : R"(and the drawn updates are weighted again by /aggregation/weighting)");
+  return fmt::format(
+      "{} by stake, because `client_sampling` draws by stake, but a miner counts at most once a round "
+      "(`clients_per_round`)",
+      gap.text());
 }
 
 // The shares of all miners that have less than was promised. The width is the total variation distance.

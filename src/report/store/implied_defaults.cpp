@@ -51,7 +51,11 @@ config::Value with_implied_defaults(config::Value config) {
   if (is("/protocol/mode", "asynchronous"))
     imply("/protocol/asynchronous", defaults_of_section<protocol::AsynchronousConfig>());
   if (has("/protocol/quorum")) imply("/protocol/quorum_of", "miners");
-  if (has("/aggregation/type")) imply("/aggregation/weighting", "samples");
+  const bool draws_by_stake =
+      has("/task/training/clients_per_round") &&
+      (is("/task/training/client_sampling/type", "stake") || is("/task/training/client_sampling/by", "stake"));
+  const char* const weighting_of_holders = draws_by_stake ? "equal" : "stake";
+  if (has("/aggregation/type")) imply("/aggregation/weighting", miners_hold_data ? weighting_of_holders : "samples");
   if (has("/incentives") && !has("/consensus")) imply("/incentives/rounds_per_epoch", std::uint64_t{1});
   return config;
 }
