@@ -8,6 +8,7 @@
 #include "stakemine/tasks/loaded_data.hpp"
 #include "stakemine/tasks/task.hpp"
 
+#include "learning/data/default_scaling.hpp"
 #include "tasks/check_fragments.hpp"
 #include "tasks/external_state.hpp"
 #include "tasks/known_losses.hpp"
@@ -153,7 +154,8 @@ void LearningTask::load(const TaskRequest& request) {
                       .without_features = keeps_a_part && source->can_read_rows() && !start,
                       .preparation = start ? &start->preparation : nullptr,
                       .split = start && start->split ? &*start->split : nullptr,
-                      .relabel = [&](learning::Dataset& unsplit) { classes.merge(unsplit); }},
+                      .relabel = [&](learning::Dataset& unsplit) { classes.merge(unsplit); },
+                      .standardizes_by_default = learning::is_standardized_by_default(options_.data)},
                      keeps_a_part ? nullptr : request.loaded);
     positive_class_ = classes.choose_positive(data);
     if (start) learning::check_same_shape(*start, options_.model, data);

@@ -110,6 +110,7 @@ void RandomConfig::match_data() {
   Json& data = task["data"];
   if (type_at(config_, "/task/data") != "csv") return;
   for (const char* key : {"separator", "decimal_comma"}) data.erase(key);  // the files have commas and points
+  if (config_.contains("privacy") && !data.contains("standardize")) data["standardize"] = false;
   if (predicts_number) {
     data["label"] = "amount";
     data.erase("stratify");

@@ -57,11 +57,16 @@ class Training(Runs):
         self.assertEqual(self.start({"task": {"type": "synthetic"}, "miners": [{"speed": normal}]}).returncode, 2)
 
     def test_a_code_for_missing_in_one_column_is_a_value_in_the_others(self):
-        rows = [{"age": row % 80 + 20, "score": 99 if row % 7 == 0 else row % 5, "y": int(row % 80 > 50)} for row in range(240)]
+        rows = [
+            {"age": row % 80 + 20, "score": 99 if row % 7 == 0 else row % 5, "y": int(row % 80 > 50)}
+            for row in range(240)
+        ]
         codes = [{"column": "score", "texts": ["99"]}, {"column": "y", "texts": ["9"]}]
         run = self.learn(self.table(rows, missing="fill", missing_in_columns=codes, standardize=True))
         mean_score = run.model["preparation"]["features"][1]["if_missing"]
-        new = self.table([{"score": score, "age": age} for score, age in [(2, 98), (2, 99), (2, 100), (99, 50), (mean_score, 50)]])
+        new = self.table(
+            [{"score": score, "age": age} for score, age in [(2, 98), (2, 99), (2, 100), (99, 50), (mean_score, 50)]]
+        )
         output = subprocess.check_output([PROGRAM, "predict", run.path, self.folder / new["path"]], text=True)
         chances = [float(line.split(",")[-1]) for line in output.splitlines()[1:]]
         logits = [math.log(chance / (1 - chance)) for chance in chances]
@@ -149,7 +154,7 @@ class StartFrom(Runs):
         self.assertIn("does not store its split", self.go_on(first, self.ROWS).stderr)
 
     def test_a_private_model_has_no_checksum_of_its_rows(self):
-        first = self.learn(self.table(self.ROWS), {"privacy": {"clip": 1, "budget": 3}})
+        first = self.learn(self.table(self.ROWS) | {"standardize": True}, {"privacy": {"clip": 1, "budget": 3}})
         self.assertNotIn("checksum", first.model["split"])
         self.assertEqual(marked_test_rows(self.go_on(first, self.ROWS).model), marked_test_rows(first.model))
         for seed in [1, 2]:
@@ -161,7 +166,9 @@ class StartFrom(Runs):
 class Compare(Runs):
     def by_site(self, rows, sites, rounds, **task):
         config = {"rounds": rounds, "miners": [{"count": sites}]}
-        return self.learn(self.table(rows), config, placement={"type": "column", "column": "site"}, compare=True, **task)
+        return self.learn(
+            self.table(rows), config, placement={"type": "column", "column": "site"}, compare=True, **task
+        )
 
     def test_the_total_gain_lies_among_those_of_the_sites(self):
         rows = []
@@ -170,8 +177,12 @@ class Compare(Runs):
             noise = random.Random(site)
             for row in of_site:
                 columns = {f"n{column}": round(noise.gauss(0, 1), 2) for column in range(12)}
-                rows.append({**row, **columns, "y": int(row["y"] > limit), "test": noise.randrange(4) > 0, "site": site})
-        compare = self.by_site(rows, 3, 30, training={"type": "federated_averaging", "learning_rate": 1}).summary["compare"]
+                rows.append(
+                    {**row, **columns, "y": int(row["y"] > limit), "test": noise.randrange(4) > 0, "site": site}
+                )
+        compare = self.by_site(rows, 3, 30, training={"type": "federated_averaging", "learning_rate": 1}).summary[
+            "compare"
+        ]
         gains = [site["joining"]["value"] for site in compare["miners"]]
         weights = [site["events"] * (1 - site["events"] / site["test_rows"]) for site in compare["miners"]]
         self.assertEqual(compare["measure"], "auc")

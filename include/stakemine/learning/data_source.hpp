@@ -21,7 +21,7 @@ namespace stakemine::learning {
 struct Preparation {
   double divide_by = 1.0;
   bool log1p = false;
-  bool standardize = false;
+  std::optional<bool> standardize;  ///< absent: as DataRequest::standardizes_by_default
   /// ⌈test_share · n⌉ rows are test rows; kDefaultTestShare if absent; 0: none.
   std::optional<double> test_share;
   bool stratify = false;
@@ -47,6 +47,7 @@ struct DataRequest {
   const StoredSplit* split = nullptr;
   /// Changes the labels and classes before the rows are split; may be empty. Only prepare() calls it.
   std::function<void(Dataset& data)> relabel{};
+  bool standardizes_by_default = false;  ///< applies if the options lack `standardize`. Only prepare() reads it
 };
 
 /// Estimates of a load: its peak memory in bytes, the option that determines it, and the size of the data. All are 0 if

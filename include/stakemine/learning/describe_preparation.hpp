@@ -17,8 +17,10 @@ config::Description<T>&& describe_preparation(config::Description<T>&& descripti
   return std::move(description)
       .template field<double>("divide_by", &T::divide_by, "Divisor of every feature.", {.range = config::above(0)})
       .template field<bool>("log1p", &T::log1p, "Transform every feature x to ln(1 + x).")
-      .template field<bool>("standardize", &T::standardize,
-                            "Scale every feature to mean 0 and standard deviation 1 over the training rows.")
+      .template field<std::optional<bool>>(
+          "standardize", &T::standardize,
+          "Scale every feature to mean 0 and standard deviation 1 over the training rows. Default: true for training "
+          R"(on CSV files without "divide_by" and "log1p". With /privacy, it must then be written.)")
       .template field<std::optional<double>>(
           "test_share", &T::test_share, "Share of the rows used for testing, rounded up to a whole row. Default: 0.25.",
           {.dimension = config::Dimension::share, .range = config::half_open_range(0, 1)})

@@ -21,7 +21,7 @@ class IdxSource final : public DataSource {
   };
   explicit IdxSource(const Options& options) : options_(options) {}
 
-  [[nodiscard]] bool can_read_rows() const override { return !options_.standardize && !options_.log1p; }
+  [[nodiscard]] bool can_read_rows() const override { return options_.standardize != true && !options_.log1p; }
   void read_rows(std::span<const std::uint32_t> source_rows, const TakeRow& take) const override;
 
  private:

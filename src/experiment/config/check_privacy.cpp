@@ -4,6 +4,7 @@
 
 #include "experiment/config/check_config.hpp"
 #include "experiment/config/refusals.hpp"
+#include "learning/data/default_scaling.hpp"
 
 #include <fmt/core.h>
 
@@ -19,6 +20,7 @@ class PrivacyCheck {
   void check() {
     if (task_->protects_updates()) {
       check_noise();
+      check_scaling();
     } else {
       check_other_task();
     }
@@ -39,6 +41,15 @@ class PrivacyCheck {
              fmt::format("{} is so small that no noise proves it with this delta; expected more than {:.3g}",
                          *privacy_.budget, privacy::least_epsilon(privacy_.delta)));
     if (privacy_.unit == privacy::Unit::miner) check_delta(config_, miners_, "miners", reader_);
+  }
+
+  // The model of "start_from" brings its own scaling.
+  void check_scaling() {
+    const auto* const task = config_.task.options_as<learning::LearningTaskConfig>();
+    if (task == nullptr || task->start_from || !learning::is_standardized_by_default(task->data)) return;
+    refuse(reader_, "/task/data/standardize",
+           "must be written with /privacy, because epsilon does not cover the exact means and deviations that it puts "
+           R"(into the model; write "standardize": true if they may be known, or false)");
   }
 
   void check_other_task() {

@@ -126,7 +126,7 @@ Dataset DataSource::prepare(Raw raw, const DataRequest& request) const {
   data.preparation.log1p = wanted.log1p;
   if (wanted.divide_by != 1.0) divide(data, wanted.divide_by, request.runner);
   if (wanted.log1p) log1p(data, request.runner);
-  if (wanted.standardize) standardize(data, request.runner);
+  if (wanted.standardize.value_or(request.standardizes_by_default)) standardize(data, request.runner);
   return std::move(data);
 }
 

@@ -42,7 +42,7 @@ bool is_sparse(const LibsvmExtent& extent, std::uint64_t features) {
 Storage storage_of(const LibsvmSource::Options& options, Storage most, const LibsvmExtent& extent,
                    std::uint64_t features) {
   if (options.storage) return *options.storage;
-  return most == Storage::sparse && !options.standardize && is_sparse(extent, features) ? Storage::sparse
+  return most == Storage::sparse && options.standardize != true && is_sparse(extent, features) ? Storage::sparse
                                                                                         : Storage::dense;
 }
 
@@ -104,7 +104,7 @@ const config::ObjectDescription& LibsvmSource::Options::description() {
                      "values costs 4 · c · (v + 1) flop of simulated work; the 1 stands for the bias."))
           .check(check_first_lines)
           .check([](const Self& options, const config::ReportError& report_error) {
-            if (options.storage == Storage::sparse && options.standardize)
+            if (options.storage == Storage::sparse && options.standardize == true)
               report_error("standardize", "would make sparse rows dense; set it to false, or the storage to dense");
           });
   return described;

@@ -221,7 +221,6 @@ std::string data_section(const CsvProposal& proposal, const InspectOptions& opti
     json.key("missing_in_columns");
     config::Codec<std::vector<learning::MissingInColumn>>::write(proposal.missing_in_columns, {}, json);
   }
-  members.flag("standardize", true);
   json.end_object();
   return std::move(out).str();
 }
@@ -267,7 +266,7 @@ Inspection inspect_libsvm(const learning::LibsvmProposal& found) {
         fmt::format("Warning: {}.\n", proposal.doubts.emplace_back("in a trial, nothing beats a guess of the label"));
   const std::string section = fmt::format(
       R"({{"type": "libsvm", "path": {}, "first_index": {}, {}}})", config::to_json(data.path.path), data.first_index,
-      data.standardize ? R"("standardize": true)" : fmt::format(R"("divide_by": {})", data.divide_by));
+      data.standardize == true ? R"("standardize": true)" : fmt::format(R"("divide_by": {})", data.divide_by));
   return {proposal, text + describe_trial(proposal), proposed_config(proposal, section)};
 }
 

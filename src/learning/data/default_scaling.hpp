@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The default of "standardize", which follows the other keys of the data.
+#pragma once
+
+#include "stakemine/learning/csv_files_source.hpp"
+#include "stakemine/learning/csv_source.hpp"
+
+namespace stakemine::learning {
+
+/// Whether training standardizes the features although the config does not say so. The columns of a table have
+/// arbitrary scales, unless the config scales them in another way.
+[[nodiscard]] inline bool is_standardized_by_default(const config::Choice<DataSource>& source) {
+  const Preparation* table = source.options_as<CsvSource::Options>();
+  if (table == nullptr) table = source.options_as<CsvFilesSource::Options>();
+  return table != nullptr && !table->standardize.has_value() && table->divide_by == 1.0 && !table->log1p;
+}
+
+}  // namespace stakemine::learning
