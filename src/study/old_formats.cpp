@@ -78,7 +78,6 @@ std::string kind_of_old_note(std::string_view topic, std::string_view text) {
   if (topic == "defaults") return "defaults";
   if (topic == "no effect") return "no_effect";
   if (topic == "step time") return "step_time";
-  if (text.find("copies of training rows") != std::string_view::npos) return "copied_rows";
   if (text.starts_with("/identity/")) return "shut_out";
   if (text.starts_with("real rounds may take")) return "packet_loss";
   if (text.ends_with("set /protocol/message_time")) return "untimed_messages";

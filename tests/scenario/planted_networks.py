@@ -154,7 +154,6 @@ PLANTED = FEW_PLANTED | {
     ("not clearly better than a guess", "test rows have one class"): learning(
         data=from_table("same", split_column="split")
     ),
-    "copies of training rows": learning(data=from_table("copied")),
     ("risks are too high", "for another balance"): learning(data=from_table("rare")),
     "test rows of the rare class": learning(data=from_table("grade")),
     "training alone diverged": learning(

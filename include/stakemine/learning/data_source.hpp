@@ -92,7 +92,7 @@ class DataSource {
     /// If set, data.features holds the fields of these columns, from which prepare() computes the features.
     std::vector<RawColumn> columns;
     MissingValues missing = MissingValues::refuse;
-    bool may_have_copies = false;  ///< whether prepare() looks for test rows that equal a training row
+    bool may_have_copies = false;  ///< whether prepare() looks for copied rows, to keep them together
   };
 
   /// Reads or generates the data and prepares it. The result has at least one training row and one feature, and two

@@ -84,16 +84,8 @@ class ResultWarnings {
   }
 
   void check_test_rows(const learning::TestRows& rows) {
-    constexpr double kNotableCopies = 0.02;
     if (lacks_test_rows(judgement_) && judgement_.guess >= 1.0)
       warn_of("one_test_class", "all test rows have one class, so they cannot show whether the model learned");
-    // The reader of the rows gives this warning. Runs of earlier releases have only the figure.
-    if (rows.copies > kNotableCopies * static_cast<double>(rows.count) &&
-        std::ranges::count(summary_.warning_kinds, "copied_rows") == 0)
-      warn_of("copied_rows",
-              fmt::format("copies of training rows make up {:.0f} of the {} test rows, so the scores may be too "
-                          "good",
-                          rows.copies.value_or(0), rows.count));
     if (!summary_.scores || !judgement_.is_usable() || rows.count == 0) return;
     check_risks(*summary_.scores, rows);
     check_threshold(*summary_.scores, rows);

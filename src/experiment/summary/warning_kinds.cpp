@@ -26,7 +26,6 @@ constexpr WarningKind kWarningKinds[] = {
     {"absent_raters"},
     {"broken_rings"},
     {"constant_jitter"},
-    {"copied_rows", "copies", NoteUse::one_warning},
     {"epsilon_incomplete"},
     {"excess_emission"},
     {"few_clients"},

@@ -2,6 +2,7 @@
 #include "stakemine/learning/data_source.hpp"
 
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/input_notes.hpp"
 #include "stakemine/learning/csv_files_source.hpp"
 #include "stakemine/learning/csv_source.hpp"
 #include "stakemine/learning/idx_source.hpp"
@@ -55,6 +56,24 @@ Split split_by_share(const Dataset& data, const Preparation& preparation, std::u
                               : keyed_split(rows, test_rows, seed);
 }
 
+// Draws the split again, as if equal rows were the rows of one patient.
+void keep_copies_together(Dataset& data, const Preparation& preparation, std::uint64_t seed, Split& split) {
+  std::vector<std::uint32_t> groups = groups_of_equal_rows(data);
+  if (std::ranges::max(groups) == 0) return;  // One group cannot be divided.
+  std::swap(data.groups, groups);
+  split = split_by_share(data, preparation, seed);
+  std::swap(data.groups, groups);
+  note_input(data.name, "some rows are copies of others; equal rows stay on one side of the split");
+}
+
+// A split column, or the split of an earlier model, may separate copies.
+void warn_of_divided_copies(const Dataset& data, const Split& split) {
+  if (data.copied_test_rows == 0) return;
+  warn_of_input(data.name, fmt::format("{} of {} test rows equal a training row, so the scores may be too good; remove "
+                                       R"(the copies, or mark equal rows alike in "split_column")",
+                                       data.copied_test_rows, split.test.size()));
+}
+
 }  // namespace
 
 const config::Family<DataSource>& DataSource::family() {
@@ -106,12 +125,16 @@ Dataset DataSource::prepare(Raw raw, const DataRequest& request) const {
   Dataset& data = raw.data;
   if (request.relabel) request.relabel(data);
   Split split = raw.is_test ? split_by_mark(*raw.is_test) : split_by_share(data, wanted, request.seed);
+  const bool has_copies = raw.may_have_copies && count_copied_test_rows(data, split) > 0;
+  if (has_copies && !raw.is_test) keep_copies_together(data, wanted, request.seed, split);
   if (request.preparation != nullptr) continue_split(*this, raw, request, split);
   if (split.train.empty())
     throw UserError(
         fmt::format("{}: all {} rows are test rows, none is left for training", data.name, split.test.size()));
   warn_of_divided_groups(data, split);
-  if (raw.may_have_copies) data.copied_test_rows = report_copied_rows(data, split);
+  if (has_copies || (raw.may_have_copies && request.preparation != nullptr))
+    data.copied_test_rows = count_copied_test_rows(data, split);
+  warn_of_divided_copies(data, split);
   data.split = store_split(raw, split);
   apply_split(data, split);
   if (request.preparation != nullptr) {
