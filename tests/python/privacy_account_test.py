@@ -83,7 +83,7 @@ class StartingModels(unittest.TestCase):
             self.assertLess(abs(np.corrcoef(first.parameters, second.parameters - first.parameters)[0, 1]), 0.3)
             third = run(privacy, start_from=self.second)
             self.assertAlmostEqual(third.summary["privacy"]["epsilon"], epsilon_of(200, 15))
-            self.assertRegex(warnings_of(third), r'^[^;]*knows its training rows only by their places;[^;]*"split_column"$')
+            self.assertEqual(warnings_of(third), "")
 
     def test_bring_new_draws_of_miners(self):
         privacy = {"unit": "miner", "clip": 1, "noise_multiplier": 5, "noise_by": "coordinator"}

@@ -156,11 +156,17 @@ void continue_split(const DataSource& source, const DataSource::Raw& raw, const 
       note_input(raw.data.name, "the test rows are rows that the model of /task/start_from was not trained on");
   }
   if (is_known || !is_doubtful) return;
+  if (!stored->checksum && has_same_length) {
+    note_input(raw.data.name,
+               "the model of /task/start_from is private and knows its training rows only by their "
+               "places; the rows are taken to be in the same order");
+    return;
+  }
   const char* const doubt =
       stored->checksum
           ? "has other rows than the model of /task/start_from was trained on, or another order; if some are the same"
-          : "the model of /task/start_from is private and knows its training rows only by their places; if rows were "
-            "added, removed or sorted";
+          : "the model of /task/start_from is private and knows its training rows only by their places, and the "
+            "number of rows has changed; unless rows were only appended";
   warn_of_input(raw.data.name, fmt::format("{}, the test scores are too good. To be sure, {}", doubt, kMarkTestRows));
 }
 
