@@ -79,6 +79,7 @@ stakemine_module(NAME learning
     data/group_guess.cpp
     data/row_groups.cpp
     data/copied_rows.cpp
+    data/rating_rows.cpp
     data/libsvm_proposal.cpp
   DEPENDS config core
   LIBRARIES fmt::fmt

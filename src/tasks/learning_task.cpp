@@ -9,6 +9,7 @@
 #include "stakemine/tasks/task.hpp"
 
 #include "learning/data/default_scaling.hpp"
+#include "learning/data/rating_rows.hpp"
 #include "tasks/check_fragments.hpp"
 #include "tasks/external_state.hpp"
 #include "tasks/known_losses.hpp"
@@ -133,6 +134,17 @@ std::array<IndexRange, 2> needed_rows(const TaskRequest& request, const learning
   return {train, {data.train_count + test.begin, data.train_count + test.end}};
 }
 
+void set_rating_rows_aside(learning::Precision precision, learning::Dataset& data) {
+  if (data.rows() == data.train_count) return;
+  learning::Dataset rows = learning::take_rating_rows(data);
+  if (precision == learning::Precision::float32) learning::to_single_precision(rows);
+  data.rating_rows = std::make_shared<const learning::Dataset>(std::move(rows));
+}
+
+std::string rating_rows_in(const learning::Dataset& data) {
+  return data.rating_rows != nullptr ? fmt::format(", {} rows for ratings", data.rating_rows->rows()) : "";
+}
+
 }  // namespace
 
 void LearningTask::load(const TaskRequest& request) {
@@ -151,7 +163,8 @@ void LearningTask::load(const TaskRequest& request) {
                       .most = options_.model.make()->reads(),
                       .runner = request.runner,
                       .memory_limit_bytes = request.memory_limit_bytes,
-                      .without_features = keeps_a_part && source->can_read_rows() && !start,
+                      .without_features = keeps_a_part && source->can_read_rows() && !start &&
+                                          !request.held_out_rows_steer,
                       .preparation = start ? &start->preparation : nullptr,
                       .split = start && start->split ? &*start->split : nullptr,
                       .relabel = [&](learning::Dataset& unsplit) { classes.merge(unsplit); },
@@ -167,6 +180,7 @@ void LearningTask::load(const TaskRequest& request) {
   merged_classes_ = classes.merged();
   // The checksum would tell whether a guess of a record is right.
   if (request.protection) data.split->checksum.reset();
+  if (request.held_out_rows_steer) set_rating_rows_aside(options_.precision, data);
   check_threshold(options_, data, positive_class_, request.file);
   class_weights_ = class_weights_of(options_, data, request.file);
   try {
@@ -192,8 +206,8 @@ std::unique_ptr<protocol::Workload> LearningTask::build(const TaskRequest& reque
   const std::string predicted =
       data_->class_names.empty() ? "a number to predict" : fmt::format("{} classes", data_->class_names.size());
   summary_ = fmt::format("learning: {}, {} training and {} test rows{}, {}, {}, {}", data_->name, data_->train_count,
-                         data_->rows() - data_->train_count, mended(data_->preparation), features_in(*data_), predicted,
-                         holding(partition_, skew_));
+                         data_->rows() - data_->train_count, rating_rows_in(*data_) + mended(data_->preparation),
+                         features_in(*data_), predicted, holding(partition_, skew_));
   const bool may_share_losses = request.loaded != nullptr && request.draws_test_rows && !data_->is_sparse();
   const auto model_key = may_share_losses ? KnownLosses::key_of(options_.model) : std::nullopt;
   std::unique_ptr<LearningWorkload> workload;

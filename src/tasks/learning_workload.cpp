@@ -364,9 +364,10 @@ std::vector<std::uint32_t> draw_rows(std::uint64_t count, std::uint64_t all, Key
 }  // namespace
 
 std::unique_ptr<protocol::HeldOutRows> LearningWorkload::held_out(std::uint64_t rows, KeyedRandom random) const {
-  const learning::LabelledRows test = parts_.data->test();
-  if (test.size() == 0) return nullptr;
-  return std::make_unique<DrawnRows>(*this, test, draw_rows(rows, test.size(), random));
+  const learning::Dataset& data = *parts_.data;
+  const learning::LabelledRows from = data.rating_rows != nullptr ? data.rating_rows->all() : data.test();
+  if (from.size() == 0) return nullptr;
+  return std::make_unique<DrawnRows>(*this, from, draw_rows(rows, from.size(), random));
 }
 
 std::unique_ptr<protocol::HeldOutRows> LearningWorkload::own_rows(protocol::ShardRange shards, std::uint64_t count,

@@ -160,12 +160,6 @@ PLANTED = FEW_PLANTED | {
         data=from_table("far"), model="linear_regression", placement={"type": "column", "column": "site"}, compare=True
     ),
     "may settle at a worse model": learning(training="scaffold") | aggregation(type="coordinate_median"),
-    "and select the updates": LEARNING | yuma() | aggregation(pre=["best_rated"]),
-    "and change the stakes": SHARED_DATA
-    | yuma()
-    | validators(evaluation="loss_improvement")
-    | incentives(compound=True, reward="consensus"),
-    "contributions are measured": SHARED_DATA | incentives(compound=True, reward="contribution"),
     "reached 292 years": PLAIN | {"rounds": 1} | miners(speed=1e-3),
     # These warnings are about attacks, aggregation and verification.
     "are not finite": LEARNING | miners(behavior="infinite"),

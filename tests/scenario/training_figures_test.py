@@ -210,33 +210,6 @@ class Warnings(Runs):
         run = self.learn(data, {"miners": [{"count": 5, "stake": 1}], **(config or {})}, **task)
         return any(words in warning for warning in run.summary.get("warnings", []))
 
-    def test_test_rows_that_steer_the_model_are_named(self):
-        def rated(evaluation="loss_improvement", epoch=1, **incentives):
-            return {
-                "validators": [{"name": "raters", "count": 2, "evaluation": evaluation}],
-                "consensus": {"type": "yuma", "rounds_per_epoch": epoch},
-                "incentives": {"reward": "consensus", **incentives},
-            }
-
-        def paid(method, **more):
-            return {"incentives": {"reward": {"type": "contribution", "method": method}, **more}}
-
-        best = {"aggregation": {"type": "mean", "pre": [{"type": "best_rated", "count": 2}]}}
-        by_rows = {"aggregation": {"type": "mean", "weighting": "samples"}}
-        for steers, config in [
-            (True, {**rated(), **best}),
-            (True, rated(compound=True)),
-            (True, paid("leave_one_out", compound=True)),
-            (False, rated()),
-            (False, {**rated("similarity", compound=True), **best}),
-            (False, {**rated(epoch=5), **best}),
-            (False, {**rated(compound=True), **by_rows}),
-            (False, paid("leave_one_out")),
-            (False, paid("gradient_similarity", compound=True)),
-        ]:
-            with self.subTest(config):
-                self.assertEqual(self.warns("test scores are not of unseen rows", config), steers)
-
     def test_a_comparison_says_that_all_begin_with_the_stored_model(self):
         words = "own models also begin with"
         self.assertFalse(self.warns(words, compare=True))

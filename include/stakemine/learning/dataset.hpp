@@ -83,6 +83,8 @@ struct Dataset {
   std::optional<StoredSplit> split{};  ///< set by DataSource::prepare()
   std::vector<std::uint32_t> groups{};  ///< [n] the patient or other group of each row, from 0; empty: none
   std::uint64_t copied_test_rows = 0;   ///< those that equal a training row, unless chance explains them
+  /// Rows on which updates are rated, and which are neither trained on nor tested. Null: the test rows serve for that.
+  std::shared_ptr<const Dataset> rating_rows{};
 
   [[nodiscard]] bool is_narrow() const { return !narrow.empty() || kept_narrow != nullptr; }
   [[nodiscard]] std::size_t rows() const { return features.rows; }

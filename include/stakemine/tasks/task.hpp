@@ -58,6 +58,7 @@ struct TaskRequest {
   bool is_audited = false;                         ///< whether verification calls Workload::recompute()
   learning::UpdateCompressor download_compressor{};  ///< for the change of the model; as `compressor`
   bool runs_in_real_time = false;                    ///< whether the clock is "wall"
+  bool held_out_rows_steer = false;  ///< whether what is measured on Workload::held_out() changes the model
 };
 
 /// Memory that a run needs because of one config field.

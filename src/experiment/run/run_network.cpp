@@ -40,6 +40,7 @@
 #include "experiment/summary/places.hpp"
 #include "experiment/summary/shared_links.hpp"
 #include "experiment/summary/warning_kinds.hpp"
+#include "experiment/setup/steering.hpp"
 #include "network/changing_hub.hpp"
 
 #include <algorithm>
@@ -323,7 +324,8 @@ std::unique_ptr<protocol::Workload> build_workload(const Network& network, const
        .gossip = gossip != nullptr ? std::optional{*gossip} : std::nullopt,
        .is_audited = verification && verification.make()->recomputes(),
        .download_compressor = network.config.exchange.download_compressor(),
-       .runs_in_real_time = network.config.runtime.clock == Clock::wall});
+       .runs_in_real_time = network.config.runtime.clock == Clock::wall,
+       .held_out_rows_steer = held_out_rows_steer(network)});
 }
 
 void check_run(const Network& network) {

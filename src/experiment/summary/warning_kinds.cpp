@@ -87,7 +87,6 @@ constexpr WarningKind kWarningKinds[] = {
     {"slow_validators"},
     {"small_weight"},
     {"spoiled_buckets"},
-    {"test_rows_steer"},
     {"tied_permit"},
     {"time_overflow"},
     {"trivial_target"},

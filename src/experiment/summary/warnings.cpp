@@ -120,46 +120,6 @@ std::string retry_after_outage(const protocol::ProtocolConfig& protocol, const N
       run.idle_retry_s);
 }
 
-bool rates_on_test_rows(const Network& network, const NetworkRun& run) {
-  const auto& groups = network.population.validators.groups;
-  for (std::size_t index = 0; index < groups.size(); ++index)
-    if (groups[index].count > 0 && groups[index].rater->evaluates() &&
-        run.rating_methods[index] == protocol::EvaluationMethod::loss_improvement)
-      return true;
-  return false;
-}
-
-bool draws_by_stake(const protocol::Workload& workload) {
-  const auto clients = workload.clients();
-  return clients && dynamic_cast<const learning::UniformSampling*>(clients->by.get()) == nullptr;
-}
-
-// Ratings and contributions are measured on test rows. If they decide whose updates count, these rows are not unseen.
-std::string steering_by_test_rows(const Network& network, const NetworkRun& run, const protocol::Workload& workload) {
-  const ExperimentConfig& config = network.config;
-  std::optional<consensus::RatingOptions> ratings;
-  if (config.consensus) ratings = config.consensus.make()->ratings();
-  // They take effect after the first epoch.
-  if (run.totals.rounds() <= (ratings ? ratings->rounds_per_epoch : config.incentives.rounds_per_epoch.value_or(1)))
-    return {};
-  constexpr std::string_view kWarning =
-      "the test scores are not of unseen rows and may be too good, because {} measured on the test rows and {}; test "
-      "the model on other rows";
-  const bool is_rated = ratings && rates_on_test_rows(network, run);
-  if (is_rated && std::ranges::any_of(config.aggregation.pre, [](auto& step) { return step.make()->uses_ratings(); }))
-    return fmt::format(kWarning, "ratings are", "select the updates (/aggregation/pre)");
-  const bool stakes_steer = run.weighting == aggregation::WeightSource::stake || workload.shards_of_miners().empty() ||
-                            draws_by_stake(workload);
-  if (!config.incentives.compound || !stakes_steer) return {};
-  constexpr std::string_view kCompounds = "change the stakes (/incentives/compound)";
-  if (is_rated && network.reward->reads() == incentive::Evidence::consensus)
-    return fmt::format(kWarning, "ratings are", kCompounds);
-  const incentive::ContributionOptions* const measure = network.reward->measure();
-  if (measure != nullptr && measure->method != incentive::ContributionMethod::gradient_similarity)
-    return fmt::format(kWarning, "contributions are", kCompounds);
-  return {};
-}
-
 // The setting by which the aggregate differs from the mean of what the miners have computed; empty if there is none.
 std::string_view changer_of_updates(const ExperimentConfig& config, const NetworkRun& run) {
   if (config.privacy) return "/privacy";
@@ -244,7 +204,6 @@ Warnings find_warnings(const Network& network, const NetworkRun& run, const prot
   add_warning(warnings, "cancelled_attack", cancelled_attack(network));
   add_warning(warnings, "control_variates", drifting_control_variates(network, run, workload));
   add_offence_warnings(network, run, warnings);
-  add_warning(warnings, "test_rows_steer", steering_by_test_rows(network, run, workload));
   add_outage_warnings(network.config.faults, run, warnings);
   add_idle_partitions(network, warnings);
   add_warning(warnings, "long_retry", retry_after_outage(network.config.protocol, run));

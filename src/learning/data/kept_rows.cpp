@@ -31,7 +31,7 @@ std::shared_ptr<T> reserve_rows(const Dataset& data, std::span<const IndexRange>
 template <class T>
 std::shared_ptr<const T> copy_rows(const Dataset& data, std::span<const IndexRange> kept, const DataSource& source) {
   const std::shared_ptr<T> numbers = reserve_rows<T>(data, kept);
-  std::vector<std::uint32_t> wanted, row_of(data.rows());
+  std::vector<std::uint32_t> wanted, row_of(std::size_t{std::ranges::max(data.source_rows)} + 1);
   for (const IndexRange rows : kept)
     for (std::size_t row = rows.begin; row < rows.end; ++row)
       row_of[wanted.emplace_back(data.source_rows[row])] = static_cast<std::uint32_t>(row);
