@@ -13,6 +13,7 @@
 #include "experiment/config/changed_in_code.hpp"
 #include "experiment/config/fixed_defaults.hpp"
 #include "experiment/config/identity_text.hpp"
+#include "experiment/config/reference_speed.hpp"
 #include "study/old_identity.hpp"
 #include "study/runs/recorded_counts.hpp"
 #include "tasks/own/started_work.hpp"
@@ -94,6 +95,7 @@ Sweep::Sweep(SweepConfig config, config::Value base, CellMaker make_cell)
   config::refuse_stress_file(base_, config_.base.path);
   if (!config_.set.list.empty()) unchanged_base_ = base_;
   for (const config::Override& change : config_.set.list) config::apply_override(base_, change);
+  if (!make_cell_) experiment::check_reference_speed_of_base(base_, [this] { return config_with({}); });
   name_ambiguous_axes(config_.axes);
   std::set<std::string> names;
   for (std::size_t i = 0; i < config_.axes.size(); ++i) {

@@ -19,7 +19,7 @@ inline constexpr double kMostShardWork_flop = 1e30, kMostShardSize_bytes = 1e15;
 struct LengthRules {
   config::Quantity work;
   config::Quantity size_bytes;
-  double flop_per_work = 1;  ///< 1e9 if the work is a time
+  double flop_per_work = 1;  ///< the reference speed if the work is a time
 };
 
 /// \param shards ≥ 1. With a distribution, at most kMostUnequalShards, and no more than a list has values.

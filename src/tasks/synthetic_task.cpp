@@ -7,6 +7,7 @@
 
 #include "tasks/draw_lengths.hpp"
 #include "tasks/number_or_distribution.hpp"
+#include "tasks/reference_speed_field.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -20,7 +21,6 @@ using SyntheticOptions = SyntheticTask::Options;
 using LengthField = NumberOrDistribution<SyntheticOptions>;
 
 constexpr std::uint64_t kDefaultShardsPerMiner = 4;
-constexpr double kFlopOfASecond = 1e9;
 constexpr LengthField::Members kWorkMembers{&SyntheticOptions::shard_work_flop, &SyntheticOptions::work_distribution,
                                             [](const SyntheticOptions& options) { return !options.shard_time_s; }};
 constexpr LengthField::Members kSizeMembers{&SyntheticOptions::shard_size_bytes, &SyntheticOptions::size_distribution};
@@ -110,8 +110,9 @@ const config::ObjectDescription& SyntheticTask::Options::description() {
                              "Work per shard. A shard keeps its value in all rounds and copies.",
                              {.dimension = Dimension::work, .range = config::between(0, kMostShardWork_flop)}})
           .field("shard_time", &Options::shard_time_s,
-                 "Work per shard, as its time on a core of 1 Gflop/s, the default speed. Replaces shard_work.",
+                 "Work per shard, as its time on a core that has the reference_speed. Replaces shard_work.",
                  {.dimension = Dimension::duration, .range = config::between(0, 1e9), .relief = config::kNoRelief})
+          .field("reference_speed", &Options::reference_speed_flops, kReferenceSpeedText, reference_speed_options())
           .field(LengthField{"shard_size",
                              kSizeMembers,
                              "Size of a shard in an assignment.",
@@ -128,7 +129,7 @@ const config::ObjectDescription& SyntheticTask::Options::description() {
 LengthRules length_rules_of(const SyntheticTask::Options& options) {
   return {.work = options.shard_time_s ? *options.shard_time_s : kWorkMembers.of(options),
           .size_bytes = kSizeMembers.of(options),
-          .flop_per_work = options.shard_time_s ? kFlopOfASecond : 1};
+          .flop_per_work = options.shard_time_s ? options.reference_speed_flops : 1};
 }
 
 std::uint64_t shards_of(const SyntheticTask::Options& options, std::uint64_t miners) {

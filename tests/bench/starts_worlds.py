@@ -57,6 +57,7 @@ def draw_world(kind, pick):
         miners.append({"count": pick([1, 3]), "stake": pick([1, 3]), "speed": pick(["20 Mflop/s", "100 Mflop/s"])})
     if kind == "ranks":
         miners[0]["speed"] = {"type": "zipf", "maximum": "10 Gflop/s", "exponent": pick([0.5, 1, 1.5])}
+        task["reference_speed"] = "1 Gflop/s"  # The median miner of a large network is far slower.
     if kind == "rare" and pick([True, False]):
         miners[0]["slowdown"] = {"type": "share_of_rounds", "share": pick([0.0005, 0.002]), "factor": pick([30, 100])}
     elif kind == "rare" or "crashes" in traits:

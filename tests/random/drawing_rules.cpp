@@ -50,6 +50,7 @@ std::optional<Span> drawn_range(const std::string& name) {
       {"data.test_share", {0, 0.6}},
       {"data.csv.date_columns", {0, 0}},
       {"task.shards", {1, 60}},
+      {"task.reference_speed", {5e8, 2e9}},
       {"task.threshold", {0.05, 0.95}},
       {"task.shards_per_miner", {1, 6}},
       {"placement.shards", {1, 60}},
@@ -221,6 +222,7 @@ double presence(const std::string& name) {
       {"protocol.deadline", 0.8},
       {"protocol.verification", 0.4},
       {"privacy.clip", 1},
+      {"task.reference_speed", 1},  // A time without it is refused if the miners are very fast or slow.
       {"region.count", 0},  // who is where is said for all places together
       {"region.share", 0},
       {"region.groups", 0},

@@ -190,7 +190,8 @@ class SyntheticTask final : public Task {
     double result_size_bytes = 100e3;
     /// Each replaces its number above, unless it is empty.
     config::Choice<config::Distribution> work_distribution{}, size_distribution{};
-    std::optional<config::Quantity> shard_time_s{};  ///< on a core of 1 Gflop/s; replaces the work
+    std::optional<config::Quantity> shard_time_s{};  ///< on a core of the reference speed; replaces the work
+    double reference_speed_flops = 1e9;
     static const config::ObjectDescription& description();
   };
   explicit SyntheticTask(const Options& options) : options_(options) {}

@@ -22,6 +22,7 @@
 #include "experiment/config/node_table.hpp"
 #include "experiment/config/own_work_reading.hpp"
 #include "experiment/config/rare_quantity_codec.hpp"
+#include "experiment/config/reference_speed.hpp"
 #include "experiment/config/stop_condition.hpp"
 #include "experiment/config/validator_codec.hpp"
 #include "experiment/config/weight_source.hpp"
@@ -166,6 +167,31 @@ ExperimentConfig read_with(const std::string& name, const std::string& directory
 
 bool are_regular(const std::vector<config::NamedFile>& files) {
   return std::ranges::all_of(files, [](const config::NamedFile& file) { return file.stamp.is_regular; });
+}
+
+// Whether the document states a time that suits its own miners. Overrides then only try other machines, as the
+// commands that a study prints do.
+bool has_fitting_time(const ReadDocument& read) {
+  try {
+    bool can_repeat = false;
+    const ExperimentConfig unchanged = read({}, can_repeat);
+    return states_work_as_time(unchanged) && !lacks_reference_speed(unchanged);
+  } catch (const UserError&) {
+    return false;
+  }
+}
+
+ExperimentConfig read_users_config(const ReadDocument& read, const std::vector<config::Override>& overrides) {
+  bool is_repeatable = false;
+  const auto read_and_note = [&](const std::vector<config::Override>& changes, bool& can_repeat) {
+    ExperimentConfig config = read(changes, can_repeat);
+    is_repeatable = can_repeat;
+    return config;
+  };
+  ExperimentConfig config = read_or_advise(read_and_note, overrides);
+  if (!lacks_reference_speed(config)) return config;
+  if (overrides.empty() || !is_repeatable || !has_fitting_time(read)) check_reference_speed(config);
+  return config;
 }
 
 }  // namespace
@@ -379,7 +405,7 @@ ExperimentConfig read_config(const std::string& file, const std::vector<config::
     };
     return read_with(file, std::filesystem::path{file}.parent_path(), read, check, changes);
   };
-  return read_or_advise(read_changed, overrides);
+  return read_users_config(read_changed, overrides);
 }
 
 ExperimentConfig read_config_text(std::string_view text, const std::string& name, const std::string& directory,
@@ -391,7 +417,7 @@ ExperimentConfig read_config_text(std::string_view text, const std::string& name
     };
     return read_with(name, directory, read, check, changes);
   };
-  return read_or_advise(read_changed, overrides);
+  return read_users_config(read_changed, overrides);
 }
 
 ExperimentConfig read_config_value(const config::Value& document, const std::string& name,

@@ -62,7 +62,7 @@ void add_run_figures(FigureTable& table) {
           {"efficiency", "efficiency", percent, higher, rate, flatters_share,
            "`speed_up` divided by `miners`. With unequal miners, use `parallel_efficiency`."},
           {"step_time_s", "step time", seconds, neither, plain, flatters_run,
-           "A step of the median miner, if `speed` changes the `step_time` of the task `timing`."},
+           "A step or a mean shard of the median miner, if `speed` changes the task's `step_time` or `shard_time`."},
           {"work/total", "assigned shards", count, neither, plain, no_gain, "Shards assigned over all rounds."},
           {"work/given_up", "shards given up", count, lower, plain, no_gain,
            "In asynchronous mode, the lost shards that reached no buffer. `work/total` lacks them."},

@@ -23,10 +23,7 @@ class ResultWarnings {
       : result_(result), summary_(result.summary), judgement_(judge(result.summary)) {}
 
   std::vector<RunNote> all() && {
-    if (const auto step_s = summary_.step_time_s)
-      warn_of("step_time", fmt::format("{} at the median `speed` (`step_time` is that at 1 Gflop/s)",
-                                       config::format_quantity(std::stod(fmt::format("{:.3g}", *step_s)),
-                                                               config::Dimension::duration)));
+    if (const auto step_s = summary_.step_time_s) note_median_time(*step_s);
     warn_of("unusable_run", problem_of(summary_, judgement_));
     if (summary_.rounds == 0) return std::move(notes_);
     check_updates();
@@ -51,6 +48,13 @@ class ResultWarnings {
   void warn_of(const char* kind, std::string text) { add_warning(notes_, kind, std::move(text)); }
   void warn_of_rounds(const char* kind, std::uint64_t rounds, std::string_view text) {
     if (rounds > 0) warn_of(kind, fmt::format("in {} of {} rounds, {}", rounds, summary_.rounds, text));
+  }
+
+  void note_median_time(double time_s) {
+    const double rounded_s = std::stod(fmt::format("{:.3g}", time_s));
+    warn_of("step_time", fmt::format("{} at the median `speed` (`{}` is that at `reference_speed`)",
+                                     config::format_quantity(rounded_s, config::Dimension::duration),
+                                     summary_.task.starts_with("synthetic") ? "shard_time" : "step_time"));
   }
 
   void check_updates() {

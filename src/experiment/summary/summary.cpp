@@ -15,6 +15,7 @@
 #include "experiment/summary/cost.hpp"
 #include "experiment/summary/honest_losses.hpp"
 #include "experiment/summary/median_miner.hpp"
+#include "experiment/summary/median_time.hpp"
 
 #include <algorithm>
 #include <array>
@@ -124,17 +125,6 @@ void report_distributions(const Network& network, const NetworkRun& run, RunResu
     parts[part]();
     return [] {};
   });
-}
-
-std::optional<double> changed_step_time_s(const Network& network) {
-  const auto* const task = network.config.task.options_as<tasks::TimingTask::Options>();
-  const protocol::Population& miners = network.population;
-  const auto is_default = [](double speed_flops) { return speed_flops == tasks::TimingTask::kDefaultSpeed_flops; };
-  if (task == nullptr || task->shards) return std::nullopt;
-  if (!task->step_time_s || std::ranges::all_of(miners.speed_flops, is_default)) return std::nullopt;
-  std::vector<double> times_s(miners.size(), task->step_flop_of_each(miners.size()));
-  for (MinerIndex miner = 0; miner < miners.size(); ++miner) times_s[miner] /= miners.nominal_speed_flops(miner);
-  return statistics::median(times_s);
 }
 
 FaultReport fault_report(const NetworkRun& run) {
@@ -282,7 +272,7 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
   }
   summary.work_largest_deviation = run.largest_deviation;
   summary.task = network.task->summary();
-  summary.step_time_s = changed_step_time_s(network);
+  summary.step_time_s = time_on_median_miner_s(network);
   summary.skew = network.task->skew();
   summary.test_rows = network.task->test_rows();
   summary.allocation = summary.skew ? "none: miners hold the data"

@@ -31,8 +31,9 @@ struct ExampleTask {
   std::string_view config, words;
 };
 
-constexpr ExampleTask kEqualSteps{R"({"type": "timing", "parameters": 2500000, "step_time": "1 s"})",
-                                  "a model of 10 MB, and a step of 1 s at 1 Gflop/s"};
+constexpr ExampleTask kEqualSteps{
+    R"({"type": "timing", "parameters": 2500000, "step_time": "1 s", "reference_speed": "1 Gflop/s"})",
+    "a model of 10 MB, and a step of 1 s at 1 Gflop/s"};
 constexpr ExampleTask kShardsByStake{R"("synthetic")", "small shards, which the miners get in proportion to stake"};
 // The mean miner has the work and the traffic of kEqualSteps.
 constexpr ExampleTask kLargeShardsByStake{

@@ -255,13 +255,13 @@ Inspection propose_tasks(const InspectOptions& options) {
       format_duration(std::accumulate(seconds.begin(), seconds.end(), 0.0)), format_duration(median_s),
       format_duration(seconds.back()));
   return proposal_of(
-      text,
-      {{"rounds", "1"},
-       {"task", fmt::format(R"({{"type": "synthetic", "shard_time": {}, "shard_size": "1 kB", "result_size": "1 kB"}})",
-                            config::to_json(times))},
-       {"network", R"({"link": {"latency": "1 ms"}})"},
-       {"protocol", R"({"dispatch": {"chunk": 1, "per_core": true, "queue": "shared"}})"},
-       {"miners", fmt::format(R"([{{"count": {}}}])", std::min(kMiners, tasks))}});
+      text, {{"rounds", "1"},
+             {"task", fmt::format(R"({{"type": "synthetic", "shard_time": {}, "reference_speed": "1 Gflop/s", )"
+                                  R"("shard_size": "1 kB", "result_size": "1 kB"}})",
+                                  config::to_json(times))},
+             {"network", R"({"link": {"latency": "1 ms"}})"},
+             {"protocol", R"({"dispatch": {"chunk": 1, "per_core": true, "queue": "shared"}})"},
+             {"miners", fmt::format(R"([{{"count": {}}}])", std::min(kMiners, tasks))}});
 }
 
 }  // namespace stakemine::report

@@ -133,13 +133,14 @@ Inspection propose_trace(const InspectOptions& options) {
       format_duration(length_s), line("miner", columns.miner), line(labels.time, columns.time),
       line(labels.third, third), unused_columns(table, {columns.miner, columns.time, third}), guesses,
       format_duration(step_s));
-  return proposal_of(
-      text, {{"rounds", fmt::format("{:.0f}", std::ceil(length_s / step_s) + 1)},
-             {"stop_when", fmt::format(R"("virtual_time_s > {}")", length_s)},
-             {"task", fmt::format(R"({{"type": "timing", "parameters": 25000, "step_time": "{} s"}})", step_s)},
-             {"protocol", fmt::format(R"({{"deadline": "{} s"}})", 2 * step_s)},
-             {"faults", fmt::format(R"({{"churn": [{}]}})", config::to_json(section))},
-             {"miners", fmt::format(R"([{{"count": {}}}])", trace.renumbered)}});
+  return proposal_of(text, {{"rounds", fmt::format("{:.0f}", std::ceil(length_s / step_s) + 1)},
+                            {"stop_when", fmt::format(R"("virtual_time_s > {}")", length_s)},
+                            {"task", fmt::format(R"({{"type": "timing", "parameters": 25000, "step_time": "{} s", )"
+                                                 R"("reference_speed": "1 Gflop/s"}})",
+                                                 step_s)},
+                            {"protocol", fmt::format(R"({{"deadline": "{} s"}})", 2 * step_s)},
+                            {"faults", fmt::format(R"({{"churn": [{}]}})", config::to_json(section))},
+                            {"miners", fmt::format(R"([{{"count": {}}}])", trace.renumbered)}});
 }
 
 }  // namespace stakemine::report

@@ -14,6 +14,7 @@
 #include "experiment/config/changed_in_code.hpp"
 #include "experiment/config/fixed_defaults.hpp"
 #include "experiment/config/identity_text.hpp"
+#include "experiment/config/reference_speed.hpp"
 #include "experiment/run/simulate_as_is.hpp"
 #include "experiment/summary/equal_miners.hpp"
 #include "report/answer/assumed_work.hpp"
@@ -98,6 +99,15 @@ config::Value document_of_network(const ConfigInput& network) {
   return document;
 }
 
+// \param document null if a program makes the configs.
+void check_base_of_plan(const ConfigInput& network, const config::Value& document) {
+  const auto read = [&] {
+    const std::filesystem::path folder = network.text.empty() ? std::filesystem::path{network.file}.parent_path() : ".";
+    return experiment::read_config_value(document, network.file, folder);
+  };
+  experiment::check_reference_speed_of_base(document, read);
+}
+
 // Two conditions may be on one figure, so the metrics are named by their numbers.
 std::vector<study::MetricConfig> figures_of_conditions(const PlanReport& report) {
   std::vector<study::MetricConfig> metrics(1);
@@ -172,6 +182,7 @@ PlanJob::PlanJob(PlanQuestion question, StudyJobOptions options)
       metrics_(metrics_of_conditions(report_)) {
   const engine::DefaultThreads most_threads{question_.threads.value_or(0)};
   study::PlanConfig& plan = report_.plan;
+  check_base_of_plan(question_.network, document_);
   fix_defaults();
   plan.first_seed = config_with(plan.from).seed;
   if (const auto prices = config_with(plan.to).prices) report_.currency = prices->currency;

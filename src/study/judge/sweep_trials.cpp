@@ -39,6 +39,7 @@ bool changes_size_of_job(const Sweep& sweep, const config::AxisPoint& point) {
     });
   };
   if (sets_any({"parameters", "number_size", "step_time", "step_work", "scaling", "result_size", "costs"})) return true;
+  if (sets_any({"reference_speed"})) return true;
   const bool sets_number_of_shards = sets_any({"shards", "shards_per_miner"});
   const bool sets_length_of_shards = sets_any({"shard_time", "shard_work"});
   if (!sets_number_of_shards) return sets_length_of_shards || sets_any({"shard_size"});

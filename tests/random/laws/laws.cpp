@@ -240,7 +240,7 @@ void slow_down(Json& section, double factor) {
   for (const auto& [name, value] : section.items()) {
     const bool is_time = name == "latency" || name == "jitter";
     const bool is_rate = name == "speed" || name == "bandwidth" || name == "upload" || name == "download";
-    if (name == "step_time" || name == "shard_time") continue;
+    if (name == "step_time" || name == "shard_time" || name == "reference_speed") continue;
     if (value.is_string()) {
       value = slowed(value.get<std::string>(), factor).value_or(value.get<std::string>());
     } else if ((is_time || is_rate) && value.contains("type") && value["type"] != "by_stake") {
