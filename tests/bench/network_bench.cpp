@@ -39,8 +39,8 @@ Solved star_by_stakemine(const StarCase& star) {
   const VirtualTime begin{};
   std::vector<VirtualTime> arrival(nodes), reply(nodes);
   const bool carried =
-      fluid.carry({.start = {&begin, 1}, .bytes = star.in_bytes, .node = node, .id = {}}, kNever, arrival) &&
-      fluid.carry({.start = arrival, .bytes = star.out_bytes, .node = node, .id = {}}, kNever, reply);
+      fluid.carry({.start = {&begin, 1}, .bytes = star.in_bytes, .node = node}, kNever, arrival) &&
+      fluid.carry({.start = arrival, .bytes = star.out_bytes, .node = node}, kNever, reply);
   if (!carried) throw std::runtime_error("a batch was not carried");
   solved.cpu_s = cpu_s() - before;
   for (std::size_t i = 0; i < nodes; ++i) {

@@ -30,7 +30,14 @@ struct Transfers {
   std::vector<std::uint64_t> bytes;
   std::vector<std::uint32_t> node;
 
-  FluidBatch batch() const { return {start, bytes, node, {}}; }
+  FluidBatch batch() const { return {start, bytes, node}; }
+  /// Their ids are consecutive, and also decide the order of simultaneous arrivals.
+  std::vector<Transfer> singles(std::uint64_t first_id = 0) const {
+    std::vector<Transfer> all;
+    for (std::size_t i = 0; i < start.size(); ++i)
+      all.push_back({.id = first_id + i, .start = start[i], .sequence = i, .bytes = bytes[i], .node = node[i]});
+    return all;
+  }
   void add(Duration at_time, std::uint64_t size, std::uint32_t of_node) {
     start.push_back(at(at_time));
     bytes.push_back(size);
@@ -61,16 +68,21 @@ Transfers random_batch(std::size_t count, std::size_t nodes, std::uint64_t key) 
   return transfers;
 }
 
-std::vector<Arrival> run(FluidStar star, const Transfers& transfers) {
+std::vector<Arrival> run(const FluidStar& links, const Transfers& transfers) {
+  TransferTable table;
+  FluidStar star = links.make_idle_copy(table);
   std::vector<Arrival> arrivals;
-  star.submit(transfers.batch());
+  star.submit(transfers.singles(), Direction::to_node);
   star.advance(kNever, arrivals);
   return arrivals;
 }
 
 /// Advances in steps of length `step`, and submits each transfer as late as possible. Transfers must be ordered by
 /// start.
-std::vector<Arrival> run_in_steps(FluidStar star, const Transfers& transfers, Duration step) {
+std::vector<Arrival> run_in_steps(const FluidStar& links, const Transfers& transfers, Duration step) {
+  TransferTable table;
+  FluidStar star = links.make_idle_copy(table);
+  const std::vector<Transfer> singles = transfers.singles();
   std::vector<Arrival> arrivals;
   for (std::size_t next = 0; next < transfers.start.size() || star.next_event() != kNever;) {
     const VirtualTime departure = next < transfers.start.size() ? transfers.start[next] : kNever;
@@ -78,10 +90,7 @@ std::vector<Arrival> run_in_steps(FluidStar star, const Transfers& transfers, Du
     star.advance(until, arrivals);
     std::size_t end = next;
     while (end < transfers.start.size() && transfers.start[end] < until) ++end;
-    star.submit({std::span{transfers.start}.subspan(next, end - next),
-                 std::span{transfers.bytes}.subspan(next, end - next),
-                 std::span{transfers.node}.subspan(next, end - next),
-                 {}});
+    star.submit(std::span{singles}.subspan(next, end - next), Direction::to_node);
     next = end;
   }
   return arrivals;
@@ -230,9 +239,10 @@ TEST(FluidStar, ResultsDoNotDependOnTheOrderOfSubmissions) {
 
 TEST(FluidStar, NextEventIsALowerBoundAndMakesProgress) {
   const Nodes nodes = random_nodes(20, 3);
-  FluidStar star = nodes.star();
+  TransferTable table;
+  FluidStar star = nodes.star().make_idle_copy(table);
   EXPECT_EQ(star.next_event(), kNever);
-  star.submit(random_batch(300, 20, 3).batch());
+  star.submit(random_batch(300, 20, 3).singles(), Direction::to_node);
   std::vector<Arrival> arrivals;
   std::size_t steps = 0;
   for (VirtualTime bound = star.next_event(); bound != kNever; bound = star.next_event(), ++steps) {
@@ -248,14 +258,15 @@ TEST(FluidStar, NextEventIsALowerBoundAndMakesProgress) {
 
 TEST(FluidStar, CanBeReusedWhenIdle) {
   const Nodes nodes = random_nodes(20, 4);
-  FluidStar star = nodes.star();
+  TransferTable table;
+  FluidStar star = nodes.star().make_idle_copy(table);
   const Transfers transfers = random_batch(300, 20, 4);
   std::vector<Arrival> first, second;
-  star.submit(transfers.batch());
+  star.submit(transfers.singles(), Direction::to_node);
   star.advance(at(1h), first);
   Transfers shifted = transfers;
   for (VirtualTime& start : shifted.start) start += 1h;
-  EXPECT_EQ(star.submit(shifted.batch()), 300U);
+  EXPECT_EQ(star.submit(shifted.singles(300), Direction::to_node), 300U);
   star.advance(at(3h), second);
   for (Arrival& arrival : second) arrival = {arrival.time - 1h, arrival.id - 300};
   EXPECT_EQ(second, first);
@@ -276,7 +287,8 @@ TEST(FluidStar, CarriesAWholeBatchOrDoesNothing) {
   for (const VirtualTime time : expected)
     if (time != kNever) last = std::max(last, time);
 
-  FluidStar star = nodes.star();
+  TransferTable table;
+  FluidStar star = nodes.star().make_idle_copy(table);
   EXPECT_FALSE(star.carry(transfers.batch(), last, arrivals));
   EXPECT_EQ(star.next_event(), kNever);
   EXPECT_EQ(star.total_bytes(), 0U);
@@ -286,7 +298,8 @@ TEST(FluidStar, CarriesAWholeBatchOrDoesNothing) {
 
   Transfers more;
   more.add(last.time_since_epoch(), 5, 0);
-  EXPECT_EQ(star.submit(more.batch()), 0U) << "carried transfers are not numbered";
+  EXPECT_EQ(star.submit(more.singles(), Direction::to_hub), 0U) << "it has another direction";
+  EXPECT_EQ(star.submit(more.singles(), Direction::to_node), 1U);
   EXPECT_FALSE(star.carry(more.batch(), kNever, std::span{arrivals}.first(1))) << "a transfer is in transit";
 }
 
@@ -463,15 +476,32 @@ TEST(FluidStar, EndlessTransfersNeverArrive) {
   EXPECT_THAT(run(nodes.star(), transfers), IsEmpty());
 }
 
+TEST(TransferTable, TakesLargeIdsAndEqualOnes) {
+  const std::vector<std::uint64_t> ids{3, 3, (std::uint64_t{1} << 40U) + 3, UINT64_MAX, 0};
+  TransferTable table;
+  for (int pass = 0; pass < 2; ++pass) {  // The second pass reuses the entries.
+    std::vector<TransferTable::Handle> handles;
+    for (const std::uint64_t id : ids) handles.push_back(table.add({.id = id, .bytes = handles.size()}));
+    EXPECT_EQ(table.find(UINT64_MAX), handles[3]);
+    for (std::size_t i = 0; i < ids.size(); ++i) {
+      EXPECT_EQ(table.find(ids[i]), handles[i]);
+      EXPECT_EQ(table[handles[i]].bytes, i);
+      EXPECT_EQ(table.remove(handles[i]), ids[i]);
+    }
+  }
+  EXPECT_DEATH((void)table.find(3), "in transit");
+}
+
 TEST(FluidStar, AssertsItsPreconditions) {
-  FluidStar star = two_nodes().star();
+  TransferTable table;
+  FluidStar star = two_nodes().star().make_idle_copy(table);
   std::vector<Arrival> arrivals;
   star.advance(at(1s), arrivals);
   Transfers late, nowhere;
   late.add(1s - 11ms, 1, 0);
   nowhere.add(1s, 1, 2);
-  EXPECT_DEATH(star.submit(late.batch()), "settled");
-  EXPECT_DEATH(star.submit(nowhere.batch()), "node");
+  EXPECT_DEATH(star.submit(late.singles(), Direction::to_node), "settled");
+  EXPECT_DEATH(star.submit(nowhere.singles(), Direction::to_node), "node");
   EXPECT_DEATH(star.advance(at(999ms), arrivals), "back");
 }
 
