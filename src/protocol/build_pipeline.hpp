@@ -13,6 +13,10 @@ struct RunParts;
 /// \param parts must outlive the stages.
 [[nodiscard]] RoundPipeline build_pipeline(RunParts& parts);
 
+/// Whether a stage of this run needs an entry in the plan for each chunk (it declares kReadsSingleResults). Otherwise,
+/// the plan may have only the number of shards that each miner has delivered.
+[[nodiscard]] bool stages_read_single_results(const ProtocolSetup& setup);
+
 /// Whether a stage of this run can write the column of rounds.csv. \param column one of round_metrics().
 [[nodiscard]] bool may_have_column(const ProtocolSetup& setup, std::string_view column);
 

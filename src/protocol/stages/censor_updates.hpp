@@ -10,6 +10,8 @@ namespace stakemine::protocol {
 
 class CensorUpdates final : public RoundStage {
  public:
+  static constexpr bool kReadsSingleResults = true;
+
   /// \param parts must outlive this.
   explicit CensorUpdates(RunParts& parts) : parts_(parts), leadership_(parts.leadership.value()) {}
   [[nodiscard]] std::string_view name() const override { return "censor_updates"; }

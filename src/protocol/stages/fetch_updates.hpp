@@ -15,6 +15,8 @@ namespace stakemine::protocol {
 
 class FetchUpdates final : public RoundStage {
  public:
+  static constexpr bool kReadsSingleResults = true;
+
   explicit FetchUpdates(RunParts& parts) : parts_(parts) {}
   [[nodiscard]] std::string_view name() const override { return "fetch_updates"; }
 

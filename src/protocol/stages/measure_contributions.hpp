@@ -13,6 +13,7 @@ namespace stakemine::protocol {
 
 class MeasureContributions final : public RoundStage {
  public:
+  static constexpr bool kReadsSingleResults = true;
   static constexpr bool kReadsUpdates = true;
 
   /// \param parts must outlive this.

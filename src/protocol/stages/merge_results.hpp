@@ -18,6 +18,8 @@ namespace stakemine::protocol {
 
 class MergeResults final : public RoundStage {
  public:
+  static constexpr bool kReadsSingleResults = true;
+
   [[nodiscard]] static bool is_wanted(const ProtocolSetup& setup) { return setup.merger != nullptr; }
 
   explicit MergeResults(RunParts& parts) : merger_(*parts.setup.merger), tree_(parts.setup.tree) {}

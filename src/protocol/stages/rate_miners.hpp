@@ -24,6 +24,8 @@ namespace stakemine::protocol {
 
 class RateMiners final : public RoundStage {
  public:
+  static constexpr bool kReadsSingleResults = true;
+
   /// \param parts must outlive this.
   explicit RateMiners(RunParts& parts);
 

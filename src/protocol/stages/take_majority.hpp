@@ -24,6 +24,7 @@ class UpdateComparison;
 
 class TakeMajority final : public RoundStage {
  public:
+  static constexpr bool kReadsSingleResults = true;
   static constexpr bool kReadsUpdates = true;
   static constexpr std::span<const Metric> kMetrics{};  // It fills the columns of VerifyUpdates.
 

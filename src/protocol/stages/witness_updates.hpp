@@ -12,6 +12,8 @@ namespace stakemine::protocol {
 
 class WitnessUpdates final : public RoundStage {
  public:
+  static constexpr bool kReadsSingleResults = true;
+
   /// \param parts must outlive this.
   explicit WitnessUpdates(RunParts& parts) : recording_(*parts.setup.recording) {}
 
