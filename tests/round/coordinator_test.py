@@ -197,7 +197,7 @@ class Dispatch(unittest.TestCase):
 
     def test_without_probes_an_overdue_miner_gets_no_more(self) -> None:
         faults = {"churn": [{"from": 1.5, "until": 4, "effect": "pause"}]}
-        tables = run(faults=faults, protocol=STEALING | {"deadline": 2, "reassign": 1})
+        tables = run(faults=faults, protocol={"dispatch": {"probe": False}, "deadline": 2, "reassign": 1})
         self.assertEqual((end_s(tables), column(tables["rounds"], "lost_shards")), (3, [27]))
 
     def test_a_miner_that_is_too_slow_gets_no_more(self) -> None:

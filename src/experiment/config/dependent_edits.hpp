@@ -7,19 +7,11 @@
 #include "stakemine/config/description.hpp"
 #include "stakemine/experiment/config.hpp"
 
-#include "protocol/dispatch/queue_properties.hpp"
-
 #include <algorithm>
 #include <string>
 #include <vector>
 
 namespace stakemine::experiment {
-
-[[nodiscard]] inline bool probes_by_default(std::string_view queue) {
-  return std::ranges::any_of(enum_names(protocol::QueueOrder{}), [queue](const auto& named) {
-    return named.first == queue && protocol::properties_of(named.second).probes_by_default;
-  });
-}
 
 /// Returns the edits of these defaults, followed by the given edits.
 [[nodiscard]] inline std::vector<config::Override> with_dependent_edits(const ExperimentConfig& config,
@@ -31,9 +23,6 @@ namespace stakemine::experiment {
   };
   for (const auto& [path, value] : edits) {
     const std::string pointer = config::pointer_of(path);
-    if (pointer == "/protocol/dispatch/queue" && value.is_string() && rules.dispatch &&
-        rules.dispatch->probe == protocol::queue_of(rules).probes_by_default)
-      set_default("/protocol/dispatch/probe", probes_by_default(value.string()) ? "true" : "false");
     if (pointer == "/protocol/pieces" && value.is_bool() && rules.verification &&
         rules.verification.info().is_built_in && rules.verification.info().options->find("checkers") != nullptr &&
         rules.pieces == (rules.verification.make()->checkers() == protocol::Checkers::stake))

@@ -79,8 +79,14 @@ std::string all_miners_overdue(const Network& network, const NetworkRun& run) {
         "{} shards were lost because no miner could take them; in the end, all miners were down or cut off for good",
         run.shortfalls.stalled_shards);
   // A probe helps only a miner that can meet the deadline. If no update arrived, none is known to.
-  if (!rules.dispatch || rules.dispatch->probe || rules.has_heartbeats() || run.totals["results"].count() == 0)
-    return {};
+  if (!rules.dispatch || rules.has_heartbeats() || run.totals["results"].count() == 0) return {};
+  if (rules.dispatch->probe) {
+    if (run.shortfalls.stalled_shards == 0) return {};
+    return fmt::format(
+        "{} shards were lost because the coordinator gave up on all miners that were left: they were too slow for "
+        "/protocol/deadline, or did not answer",
+        run.shortfalls.stalled_shards);
+  }
   const auto rejected = run.outcomes[protocol::WorkOutcome::rejected];  // Probes would not save these shards.
   if (rules.reassign > 0 && run.totals["lost_shards"].count() > rejected && run.totals["lost_messages"].count() > 0)
     return "a miner whose message is lost gets no more chunks in that round, because /protocol/dispatch/probe is off";

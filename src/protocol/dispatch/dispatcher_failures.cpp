@@ -62,7 +62,8 @@ void Dispatcher::on_deadline(WorkerIndex index) {
   // Give the chunks back to the queue. If the miner's further chunks are halved, the oldest one may only have been too
   // large. It then counts as no miss, and uses no retry.
   const bool has_halved = cancel_and_halve(oldest);
-  if (!has_halved) detector_.count_miss(index);
+  // A long task is no sign of a bad miner, so it counts as no miss either.
+  if (!has_halved && !in_flight_.is_long_task(oldest)) detector_.count_miss(index);
   lose_chunks(in_flight_.all_open_slots(index), has_halved ? spared : used);
   queue_->on_unavailable(workers_[index].place);
   wake_idle_workers();

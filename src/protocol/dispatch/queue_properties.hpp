@@ -16,7 +16,6 @@ struct QueueProperties {
   bool is_shared = false;             ///< All miners take from one queue. Otherwise each has its own.
   bool sizes_chunks = false;          ///< A chunk's size follows its miner's weight, and not the key `chunk`.
   bool serves_largest_first = false;  ///< At the same moment, larger miners get their chunks first.
-  bool probes_by_default = false;     ///< This is the default of the key `probe`.
 };
 
 [[nodiscard]] inline QueueProperties properties_of(QueueOrder queue) {
@@ -26,7 +25,7 @@ struct QueueProperties {
     case QueueOrder::shared:
       return {.is_shared = true};
     case QueueOrder::guided:
-      return {.is_shared = true, .sizes_chunks = true, .serves_largest_first = true, .probes_by_default = true};
+      return {.is_shared = true, .sizes_chunks = true, .serves_largest_first = true};
   }
   STAKEMINE_ASSERT(false, "all queues have properties");
 }

@@ -79,13 +79,24 @@ class ChunkRound {
   [[nodiscard]] std::size_t open_of(const Worker* worker) const {
     return static_cast<std::size_t>(std::ranges::count(open_, worker, &Copy::worker));
   }
-  [[nodiscard]] bool is_too_slow(const Worker& worker, Range shards) const {
+  [[nodiscard]] bool shards_differ() const {
     const auto differ = [](const auto& amounts) { return std::ranges::min(amounts) != std::ranges::max(amounts); };
-    if (differ(network_.shard_flops) || differ(network_.shard_bytes)) return false;
+    return differ(network_.shard_flops) || differ(network_.shard_bytes);
+  }
+  [[nodiscard]] bool exceeds_deadline(const Worker& worker, Range shards, double speed_flops) const {
     const Node& miner = *worker.miner;
     const auto bits = static_cast<double>(8 * (bytes_of(network_, {shards}) + network_.update_bytes));
-    const double compute_s = flop_of_busiest_core(network_, {shards}, worker.machine->cores) / miner.speed_flops;
+    const double compute_s = flop_of_busiest_core(network_, {shards}, worker.machine->cores) / speed_flops;
     return 2 * miner.latency_s + bits / miner.bandwidth_bps + compute_s >= network_.deadline_s;
+  }
+  [[nodiscard]] bool is_too_slow(const Worker& worker, Range shards) const {
+    return !shards_differ() && exceeds_deadline(worker, shards, worker.miner->speed_flops);
+  }
+  [[nodiscard]] bool is_long_task(const Worker& worker, Range shards) const {
+    std::vector<double> speeds;
+    for (const Node& miner : network_.miners) speeds.push_back(miner.speed_flops);
+    std::ranges::sort(speeds);
+    return shards_differ() && exceeds_deadline(worker, shards, speeds[speeds.size() / 2]);
   }
   [[nodiscard]] std::set<const Node*> usable_miners() const {
     std::set<const Node*> miners;
@@ -236,7 +247,8 @@ class ChunkRound {
     worker.is_overdue = true;
     queues_.abandon(*worker.miner);
     employ_waiting_workers();
-    if (++worker.missed_chunks < patience() && !is_too_slow(worker, chunk->shards)) probe(worker);
+    if (!is_long_task(worker, chunk->shards)) ++worker.missed_chunks;
+    if (network_.probes && worker.missed_chunks < patience() && !is_too_slow(worker, chunk->shards)) probe(worker);
   }
 
   void take_notice(std::list<Notice>::iterator due) {
