@@ -14,11 +14,6 @@
 namespace stakemine::experiment {
 namespace {
 
-bool has_chunk_policy(const ExperimentConfig& config) {
-  return config.allocation && config.allocation->has_policy() &&
-         dynamic_cast<const stake::ChunkPolicy*>(config.allocation->policy.make().get()) != nullptr;
-}
-
 // The first rows of a sorted list are its richest or its poorest owners, and no sample of the network.
 void warn_of_sorted_stakes(const ExperimentConfig& config, Warnings& warnings) {
   constexpr double kNotableFactor = 1.5;
@@ -45,6 +40,11 @@ void warn_of_sorted_stakes(const ExperimentConfig& config, Warnings& warnings) {
 }
 
 }  // namespace
+
+bool has_chunk_policy(const ExperimentConfig& config) {
+  return config.allocation && config.allocation->has_policy() &&
+         dynamic_cast<const stake::ChunkPolicy*>(config.allocation->policy.make().get()) != nullptr;
+}
 
 bool has_sized_chunks(const ExperimentConfig& config) {
   return protocol::queue_of(config.protocol).sizes_chunks || has_chunk_policy(config);

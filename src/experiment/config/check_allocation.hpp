@@ -14,6 +14,8 @@ void check_allocation(const ExperimentConfig& config, config::Reader& reader);
 /// These are no errors, so that a study can vary the queue and the weighting.
 void warn_of_allocation(const ExperimentConfig& config, Warnings& warnings);
 
+/// Whether a policy decides the sizes of chunks.
+[[nodiscard]] bool has_chunk_policy(const ExperimentConfig& config);
 /// Whether a policy or the queue "guided" decides the sizes of chunks.
 [[nodiscard]] bool has_sized_chunks(const ExperimentConfig& config);
 

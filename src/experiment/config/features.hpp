@@ -67,7 +67,7 @@ constexpr Feature kReassign{"reassign", "/protocol/reassign", [](Of f) { return 
 constexpr Feature kDispatch{"dispatch", "/protocol/dispatch",
                             [](Of f) { return f.config.protocol.dispatch.has_value(); }};
 constexpr Feature kPerCore{"per_core", "/protocol/dispatch/per_core",
-                           [](Of f) { return kDispatch.is_on(f) && f.config.protocol.dispatch->per_core; }};
+                           [](Of f) { return kDispatch.is_on(f) && f.config.protocol.dispatch->per_core == true; }};
 constexpr Feature kPrefetch{"prefetch", "/protocol/dispatch/prefetch",
                             [](Of f) { return kDispatch.is_on(f) && f.config.protocol.dispatch->prefetch > 0; }};
 constexpr Feature kPieces{"pieces", "/protocol/pieces", [](Of f) { return f.config.protocol.pieces; }};

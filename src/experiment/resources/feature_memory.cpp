@@ -9,6 +9,7 @@
 
 #include "core/memory_limit.hpp"
 #include "core/out_of_memory.hpp"
+#include "experiment/config/protocol_defaults.hpp"
 #include "experiment/config/usable_cores.hpp"
 #include "experiment/run/network_run.hpp"
 #include "experiment/run/streaming.hpp"
@@ -82,7 +83,7 @@ std::uint64_t most_shards_of_task(const ExperimentConfig& config, const tasks::T
 }
 
 double most_open_chunks(const ExperimentConfig& config, std::uint64_t shards) {
-  const protocol::DispatchConfig& rules = *config.protocol.dispatch;
+  const protocol::DispatchConfig rules = *resolved_protocol(config).dispatch;
   double workers = 0;
   for (const MinerGroup& group : config.miners)
     workers +=
@@ -95,7 +96,8 @@ double most_open_chunks(const ExperimentConfig& config, std::uint64_t shards) {
 // attackers may need twice.
 double chunk_bytes(const ExperimentConfig& config, std::uint64_t shards, double update_bytes, double copies) {
   constexpr double kOpenChunkBytes = 1500;
-  const auto chunks = static_cast<double>(protocol::most_chunks(config.protocol, shards, config.miner_count()));
+  const protocol::ProtocolConfig rules = resolved_protocol(config);
+  const auto chunks = static_cast<double>(protocol::most_chunks(rules, shards, config.miner_count()));
   return kOpenChunkBytes * most_open_chunks(config, shards) + copies * chunks * (kChunkBytes + 2 * update_bytes);
 }
 
@@ -177,8 +179,8 @@ void check_chunks(const Network& network, const protocol::Workload& workload) {
   const ExperimentConfig& config = network.config;
   check_pieces(network, workload);
   if (!config.protocol.dispatch) return;
-  const protocol::DispatchConfig& rules = *config.protocol.dispatch;
-  const std::uint64_t chunks = protocol::most_chunks(config.protocol, workload.shards(), config.miner_count());
+  const protocol::DispatchConfig rules = *resolved_protocol(config).dispatch;
+  const std::uint64_t chunks = protocol::most_chunks(resolved_protocol(config), workload.shards(), config.miner_count());
   const double bytes =
       chunk_bytes(config, workload.shards(), sizeof(double) * static_cast<double>(workload.update_size()), 1);
   const double limit = limit_or_usable_bytes(config.runtime.memory_limit_bytes);
@@ -189,7 +191,7 @@ void check_chunks(const Network& network, const protocol::Workload& workload) {
       "{} may be used; choose {}, or fewer backups or miners{}",
       config.file, sizes_chunks ? "queue" : "chunk", chunks, in_gigabytes(bytes), in_gigabytes(limit),
       sizes_chunks ? "a round without dispatch" : "larger chunks",
-      rules.per_core || rules.prefetch > 0 ? ", or remove per_core and prefetch" : ""));
+      rules.is_per_core() || rules.prefetch > 0 ? ", or set per_core to false and remove prefetch" : ""));
 }
 
 void check_timers(const Network& network, std::size_t ranks) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/tally/lane_recorder.hpp"
 
+#include "experiment/config/protocol_defaults.hpp"
 #include "experiment/tally/lane_bars.hpp"
 
 #include <algorithm>
@@ -51,7 +52,7 @@ std::size_t largest_logged_batch(const ExperimentConfig& config) {
 LaneRecorder::LaneRecorder(const ExperimentConfig& config, const protocol::Population& population)
     : population_(population),
       stakes_(population.stake),
-      is_per_core_(config.protocol.dispatch && config.protocol.dispatch->per_core),
+      is_per_core_(fetches_per_core(config)),
       total_stake_(std::max(1.0, static_cast<double>(stakes_.total()))),
       watched_(largest_and_spread(stakes_)),
       log_(population.size(), watched_, largest_logged_batch(config)) {}

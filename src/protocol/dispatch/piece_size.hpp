@@ -14,7 +14,7 @@ namespace stakemine::protocol {
 /// The number of cores that compute one chunk of the worker.
 [[nodiscard]] inline std::uint64_t cores_of_worker(const RunParts& parts, const Worker& worker) {
   const Population& population = parts.population;
-  if (population.has_plain_hosts || parts.setup.protocol.dispatch->per_core) return 1;
+  if (population.has_plain_hosts || parts.setup.protocol.dispatch->is_per_core()) return 1;
   return static_cast<std::uint64_t>(population.groups[population.group[worker.miner]].host.cores);
 }
 

@@ -260,7 +260,7 @@ Inspection propose_tasks(const InspectOptions& options) {
                                   R"("shard_size": "1 kB", "result_size": "1 kB"}})",
                                   config::to_json(times))},
              {"network", R"({"link": {"latency": "1 ms"}})"},
-             {"protocol", R"({"dispatch": {"chunk": 1, "per_core": true, "queue": "shared"}})"},
+             {"protocol", R"({"dispatch": {"chunk": 1, "queue": "shared"}})"},
              {"miners", fmt::format(R"([{{"count": {}}}])", std::min(kMiners, tasks))}});
 }
 

@@ -70,6 +70,7 @@ struct RunTraits {
   double leader_timeout_s = kNoTime;  ///< kNoTime: there are no leaders
   bool has_policy = false;            ///< it may leave any miner without work
   bool has_sized_chunks = false;      ///< by a policy or by the queue "guided"; a free miner may get none
+  bool is_per_core = false;           ///< each core fetches its own chunks
   bool has_heartbeats = false, has_jitter = false, has_tcp = false;
   bool has_sums = false;  ///< updates are receipts; a ring of sums is not in the history, so `is_ring` is false
   bool notices_leave = false;

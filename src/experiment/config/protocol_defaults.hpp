@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The defaults of the section "protocol" that follow other sections. Their fields stay absent in the config.
+#pragma once
+
+#include "stakemine/experiment/config.hpp"
+
+namespace stakemine::experiment {
+
+/// The value of /protocol/dispatch/per_core; false without `dispatch`.
+[[nodiscard]] bool fetches_per_core(const ExperimentConfig& config);
+/// The value that /protocol/dispatch/per_core has with this queue if it is absent.
+[[nodiscard]] bool per_core_by_default(const ExperimentConfig& config, protocol::QueueOrder queue);
+
+/// Returns the section "protocol" with these defaults filled in, as a run needs it.
+[[nodiscard]] protocol::ProtocolConfig resolved_protocol(const ExperimentConfig& config);
+
+}  // namespace stakemine::experiment
