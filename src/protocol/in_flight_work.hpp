@@ -98,7 +98,9 @@ class InFlightWork {
   void make_idle(MinerIndex miner);
 
   /// Whether enough updates have arrived for a round.
-  [[nodiscard]] bool is_complete() const { return (owed_.has_copies() ? gathered_.size() : arrived_.size()) >= config_.buffer; }
+  [[nodiscard]] bool is_complete() const {
+    return (owed_.has_copies() ? gathered_.size() : arrived_.size()) >= config_.buffer.value_or(1);
+  }
   /// Moves the stored updates into the round, sorted by miner, and records their staleness. Enters all assignments that
   /// have ended in the book.
   void fill(RoundState& round, const BlockRunner& runner);

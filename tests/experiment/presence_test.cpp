@@ -158,14 +158,9 @@ std::vector<std::string> warnings_with(const Changes& changes) {
 TEST(Warnings, NameABufferThatTurnsFeaturesOff) {
   EXPECT_THAT(warnings_with(asynchronous(1)), IsEmpty());
   EXPECT_THAT(warnings_with(asynchronous(1) + Changes{"/aggregation=centered_clipping"}), IsEmpty());
-  for (const char* feature :
-       {"/aggregation=coordinate_median", R"(/aggregation={"type": "mean", "pre": ["nearest_neighbor_mixing"]})",
-        "/incentives/reward=work_times_quality"}) {
-    EXPECT_THAT(warnings_with(asynchronous(1) + Changes{feature}),
-                ElementsAre(HasSubstr("/protocol/asynchronous/buffer")))
-        << feature;
-    EXPECT_THAT(warnings_with(asynchronous(5) + Changes{feature}), IsEmpty()) << feature;
-  }
+  const Changes by_similarity{"/incentives/reward=work_times_quality"};
+  EXPECT_THAT(warnings_with(asynchronous(1) + by_similarity), ElementsAre(HasSubstr("/protocol/asynchronous/buffer")));
+  EXPECT_THAT(warnings_with(asynchronous(5) + by_similarity), IsEmpty());
 }
 
 TEST(Warnings, NameAnEpochThatTheRunDoesNotFinish) {

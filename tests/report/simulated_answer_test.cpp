@@ -79,8 +79,8 @@ TEST(SimulatedAnswer, SaysWhatAnAsynchronousRoundIs) {
         "protocol": {"mode": "asynchronous", "asynchronous": {"buffer": )" +
                        buffer + "}}");
   };
-  EXPECT_THAT(attacked("1"), HasSubstr("`trimmed_mean` had no majority of updates"));
-  EXPECT_THAT(attacked("5"), testing::Not(HasSubstr("had no majority")));
+  EXPECT_THAT(attacked("1"), testing::Not(HasSubstr("trimmed_mean")));
+  EXPECT_THAT(attacked("5"), HasSubstr("trimmed_mean"));
 }
 
 TEST(SimulatedAnswer, EstimatesNoLossOfMoreTimeThanTheRunTook) {

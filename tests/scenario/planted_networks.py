@@ -113,11 +113,11 @@ FEW_PLANTED = {
 
 PLANTED = FEW_PLANTED | {
     # These warnings are about the config.
-    ("protects nothing", "of one buffer", "compared with itself"): LEARNING
+    ("of one buffer", "compared with itself"): LEARNING
     | {"rounds": 12}
     | miners(stake=5)
     | asynchronous(1)
-    | aggregation(type="coordinate_median", weighting="stake")
+    | aggregation(type="mean", weighting="stake")
     | incentives(reward="work_times_quality"),
     "cannot move this model": learning(data=DATA | {"centers": 2}) | miners(behavior="small_deviation"),
     "each chunk computes": learning(placement="coordinator", training={"type": "distributed_gradient", "batch_size": 2})

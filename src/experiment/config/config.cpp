@@ -21,6 +21,7 @@
 #include "experiment/config/listed_values.hpp"
 #include "experiment/config/node_table.hpp"
 #include "experiment/config/own_work_reading.hpp"
+#include "experiment/config/protocol_defaults.hpp"
 #include "experiment/config/rare_quantity_codec.hpp"
 #include "experiment/config/reference_speed.hpp"
 #include "experiment/config/stop_condition.hpp"
@@ -130,6 +131,7 @@ void check_sections(const ExperimentConfig& config, config::Reader& reader) {
   check_tree(config, reader);
   if (reader.error_count() > errors_without_tree) return;  // The same holds here.
   check_exchange(config, reader);
+  check_buffer(config, reader);
   check_faults(config, total, reader);
   check_incentives(config, reader);
   check_game(config, reader);

@@ -9,6 +9,7 @@
 #include "experiment/config/check_tree.hpp"
 #include "experiment/config/config_notes.hpp"
 #include "experiment/config/emission_limit.hpp"
+#include "experiment/config/protocol_defaults.hpp"
 #include "network/readers/topology.hpp"
 
 #include <algorithm>
@@ -33,18 +34,10 @@ bool pays_by_similarity(const ExperimentConfig& config) {
 
 void warn_of_small_buffer(const ExperimentConfig& config, Warnings& warnings) {
   if (!config.protocol.is_asynchronous() || !config.task.make()->sends_model_updates()) return;
-  const std::uint64_t buffer = config.protocol.asynchronous.value_or(protocol::AsynchronousConfig{}).buffer;
-  const auto warn = [&](std::string_view consequence) {
+  if (buffer_size(config) == 1 && pays_by_similarity(config))
     add_warning(warnings, "small_buffer",
-                fmt::format("/protocol/asynchronous/buffer is {}, so {}", buffer, consequence));
-  };
-  std::string rule = config.aggregation.rule.make()->works_on_one_update() ? "" : config.aggregation.rule.name();
-  for (const auto& step : config.aggregation.pre)
-    if (rule.empty() && !step.make()->works_on_one_update()) rule = step.name();
-  if (buffer <= 2 && !rule.empty())
-    warn(fmt::format("\"{}\" has no majority of updates to compare with, and protects nothing", rule));
-  if (buffer == 1 && pays_by_similarity(config))
-    warn("each update is compared with itself, and is paid as if it were perfect");
+                "/protocol/asynchronous/buffer is 1, so each update is compared with itself, and is paid as if it were "
+                "perfect");
 }
 
 void warn_of_unpaid_rounds(const ExperimentConfig& config, std::uint64_t rounds,

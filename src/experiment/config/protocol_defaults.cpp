@@ -7,8 +7,23 @@
 #include "protocol/dispatch/queue_properties.hpp"
 
 #include <algorithm>
+#include <string>
+
+#include <fmt/core.h>
 
 namespace stakemine::experiment {
+namespace {
+
+// Returns the name of the rule or step that compares the updates of a round with each other; empty if none does.
+std::string name_of_robust_rule(const ExperimentConfig& config) {
+  if (!config.task.make()->sends_model_updates()) return {};
+  if (!config.aggregation.rule.make()->works_on_one_update()) return config.aggregation.rule.name();
+  for (const auto& step : config.aggregation.pre)
+    if (!step.make()->works_on_one_update()) return step.name();
+  return {};
+}
+
+}  // namespace
 
 bool fetches_per_core(const ExperimentConfig& config) {
   const std::optional<protocol::DispatchConfig>& rules = config.protocol.dispatch;
@@ -28,9 +43,35 @@ bool per_core_by_default(const ExperimentConfig& config, protocol::QueueOrder qu
   return !features::kMemory.is_on({config, *task});
 }
 
+std::uint64_t buffer_size(const ExperimentConfig& config) {
+  constexpr std::uint64_t kRobustBuffer = 10;  // Nguyen et al. 2022, arXiv:2106.06639
+  const protocol::ProtocolConfig& rules = config.protocol;
+  if (rules.asynchronous && rules.asynchronous->buffer) return *rules.asynchronous->buffer;
+  if (!rules.is_asynchronous() || name_of_robust_rule(config).empty()) return 1;
+  return std::min(kRobustBuffer, config.miner_count());
+}
+
+void check_buffer(const ExperimentConfig& config, config::Reader& reader) {
+  constexpr std::uint64_t kMinForMajority = 3;
+  if (!config.protocol.is_asynchronous()) return;
+  const std::string rule = name_of_robust_rule(config);
+  const std::uint64_t buffer = buffer_size(config);
+  if (rule.empty() || buffer >= kMinForMajority) return;
+  const char* remedy = "remove it, or write at least 3";
+  if (config.miner_count() < kMinForMajority) remedy = R"(add miners, or write "aggregation": "mean")";
+  const auto section = reader.enter("protocol");
+  const auto options = reader.enter("asynchronous");
+  reader.error_at("buffer", config::Value{},
+                  fmt::format(R"(is {}, but "{}" needs 3 updates to find a majority; {})", buffer, rule, remedy));
+}
+
 protocol::ProtocolConfig resolved_protocol(const ExperimentConfig& config) {
   protocol::ProtocolConfig rules = config.protocol;
   if (rules.dispatch) rules.dispatch->per_core = fetches_per_core(config);
+  if (rules.is_asynchronous()) {
+    if (!rules.asynchronous) rules.asynchronous.emplace();
+    rules.asynchronous->buffer = buffer_size(config);
+  }
   return rules;
 }
 

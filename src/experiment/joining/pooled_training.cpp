@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "experiment/config/protocol_defaults.hpp"
 #include "experiment/joining/pooled_training.hpp"
 
 #include "stakemine/learning/config.hpp"
@@ -25,7 +26,7 @@ std::uint64_t rows_of_one_step(std::uint64_t batch, const ExperimentConfig& conf
   }
   std::uint64_t updates = holders;
   if (config.protocol.is_asynchronous()) {
-    updates = config.protocol.asynchronous.value_or(protocol::AsynchronousConfig{}).buffer;
+    updates = buffer_size(config);
   } else if (const auto clients = training.make()->clients()) {
     updates = std::min(holders, clients->among(holders));
   }

@@ -55,7 +55,7 @@ RouteShape route_shape(const ExperimentConfig& config) {
 }
 
 double asynchronous_updates(const ExperimentConfig& config) {
-  const auto buffer = static_cast<double>(config.protocol.asynchronous.value_or(protocol::AsynchronousConfig{}).buffer);
+  const auto buffer = static_cast<double>(buffer_size(config));
   return buffer * static_cast<double>(config.rounds);
 }
 

@@ -4,6 +4,7 @@
 #include "stakemine/experiment/memory.hpp"
 
 #include "experiment/config/check_tree.hpp"
+#include "experiment/config/protocol_defaults.hpp"
 #include "experiment/run/streaming.hpp"
 #include "network/readers/whole_graph.hpp"
 #include "protocol/exchange/ring_pattern.hpp"
@@ -41,7 +42,7 @@ class SlowParts {
         rounds_(static_cast<double>(config.rounds)),
         updates_(std::min(miners_, needs.clients.value_or(needs.drawn_share * miners_))) {
     if (config.protocol.is_asynchronous())
-      updates_ = static_cast<double>(config.protocol.asynchronous.value_or(protocol::AsynchronousConfig{}).buffer);
+      updates_ = static_cast<double>(buffer_size(config));
   }
 
   std::vector<std::string> find() && {

@@ -7,6 +7,7 @@
 #include "stakemine/experiment/population.hpp"
 
 #include "experiment/config/defaults.hpp"
+#include "experiment/config/protocol_defaults.hpp"
 #include "experiment/run/network_run.hpp"
 
 #include <algorithm>
@@ -78,6 +79,9 @@ OtherRule attacked_under(const ExperimentConfig& config, const std::string& rule
   for (const auto& [name, source] : enum_names(aggregation::WeightSource{}))
     if (source == config.aggregation.weighting) section.set("weighting", std::string{name});
   Variant variant{.name = "attacked under " + rule, .edits = {{{"aggregation"}, std::move(section)}}};
+  // Keep the buffer, whose default follows the rule, so that all runs have equally many updates.
+  if (config.protocol.is_asynchronous())
+    variant.edits.push_back({{"protocol", "asynchronous", "buffer"}, buffer_size(config)});
   return {.rule = rule, .share = share, .variant = std::move(variant)};
 }
 
@@ -91,6 +95,7 @@ bool is_legal_variant(const ExperimentConfig& config, const Variant& variant) {
 }
 
 // Rules that the config's privacy does not allow are left out, since a run without privacy would prove nothing.
+// So are those for which the asynchronous buffer is too small.
 std::vector<OtherRule> other_rules(const ExperimentConfig& config, const RunResult& run) {
   const auto& own = config.aggregation.rule;
   const double share = needed_share(config.aggregation, run);
@@ -99,7 +104,7 @@ std::vector<OtherRule> other_rules(const ExperimentConfig& config, const RunResu
   if (!own.is<aggregation::Mean>()) rules.push_back(attacked_under(config, "mean", std::nullopt));
   if (!own.is<aggregation::TrimmedMean>() || assumed_too_little)
     rules.push_back(attacked_under(config, "trimmed_mean", share));
-  if (config.privacy)
+  if (config.privacy || config.protocol.is_asynchronous())
     std::erase_if(rules, [&](const OtherRule& other) { return !is_legal_variant(config, other.variant); });
   return rules;
 }

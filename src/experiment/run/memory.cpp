@@ -14,6 +14,7 @@
 #include "core/out_of_memory.hpp"
 #include "core/platform/control_groups.hpp"
 #include "experiment/config/check_tree.hpp"
+#include "experiment/config/protocol_defaults.hpp"
 #include "experiment/resources/feature_memory.hpp"
 #include "experiment/joining/joining_run.hpp"
 #include "experiment/run/run_keeper.hpp"
@@ -84,7 +85,7 @@ double most_workers(const ExperimentConfig& config, const tasks::TaskNeeds& task
 
 double most_compared_updates(const ExperimentConfig& config, const tasks::TaskNeeds& task) {
   const protocol::ProtocolConfig& protocol = config.protocol;
-  if (protocol.is_asynchronous()) return protocol.asynchronous ? static_cast<double>(protocol.asynchronous->buffer) : 1;
+  if (protocol.is_asynchronous()) return static_cast<double>(buffer_size(config));
   return std::min(most_workers(config, task), static_cast<double>(updates_at_once(config).most));
 }
 
@@ -162,7 +163,7 @@ std::vector<tasks::MemoryNeed> usual_memory_needs(const ExperimentConfig& config
                                              kRegionMatrixCopies * network::RegionPairs::memory_bytes(*regions)});
   const double workers = most_workers(config, task);
   if (copies > 1) needs.push_back({"/protocol", (copies - 1) * workers * kBytesPerCopy});
-  const double buffered = protocol.asynchronous ? static_cast<double>(protocol.asynchronous->buffer) : 1;
+  const double buffered = static_cast<double>(buffer_size(config));
   if (protocol.is_asynchronous())
     needs.push_back(
         {"/protocol/asynchronous/buffer", buffered * ((1 + kUpdateCopies) * task.update_bytes + kBytesPerCopy)});

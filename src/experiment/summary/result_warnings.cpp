@@ -170,13 +170,6 @@ class ResultWarnings {
       warn_of("untested_attack", "no harmful update reached the aggregation rule, so the rule is not tested");
     if (attack.weight_share >= 0.5)
       warn_of("attacker_majority", "attackers have half of the weight or more, so no rule is safe");
-    // If the run's own rule is a robust one, the warnings of its config say this.
-    const bool has_small_buffer = result_.totals["staleness_mean"].rounds > 0 && result_.totals["results"].maximum <= 2;
-    if (has_small_buffer && summary_.aggregation.starts_with("mean;") &&
-        std::ranges::count(attack.baselines, "trimmed_mean", &Baseline::aggregation) > 0)
-      warn_of("untested_attack",
-              "`trimmed_mean` had no majority of updates to compare with, because /protocol/asynchronous/buffer is too "
-              "small");
   }
 
   void check_verification(const VerificationReport& checks) {

@@ -33,8 +33,7 @@ std::string end_before_most_have_finished(const Network& network, const NetworkR
 std::string buffers_of_few_miners(const ExperimentConfig& config, const NetworkRun& run) {
   constexpr double kMinForMajority = 3;
   if (!config.protocol.is_asynchronous() || config.aggregation.rule.make()->works_on_one_update()) return {};
-  const std::uint64_t buffer = config.protocol.asynchronous.value_or(protocol::AsynchronousConfig{}).buffer;
-  if (static_cast<double>(buffer) < kMinForMajority) return {};  // The config's own warning covers this.
+  if (!config.task.make()->sends_model_updates()) return {};
   const auto few = std::ranges::count_if(run.rounds, [](const protocol::RoundRecord& round) {
     const double miners = round["participants"].value_or(0);
     return miners > 0 && miners < kMinForMajority;

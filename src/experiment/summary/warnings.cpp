@@ -7,6 +7,7 @@
 #include "stakemine/protocol/staleness.hpp"
 
 #include "experiment/config/config_notes.hpp"
+#include "experiment/config/protocol_defaults.hpp"
 #include "experiment/run/faulty_network.hpp"
 #include "experiment/run/network_run.hpp"
 #include "experiment/summary/aggregation_warnings.hpp"
@@ -138,7 +139,7 @@ std::string_view changer_of_updates(const ExperimentConfig& config, const Networ
 // change of the control variates, because the whole could make them diverge.
 bool may_overfill_buffers(const ExperimentConfig& config, const NetworkRun& run, const protocol::Workload& workload) {
   if (!config.protocol.is_asynchronous()) return false;
-  const auto buffer = static_cast<double>(config.protocol.asynchronous.value_or(protocol::AsynchronousConfig{}).buffer);
+  const auto buffer = static_cast<double>(buffer_size(config));
   double heaviest = 0, total = 0;
   for (const protocol::ShardRange& shards : workload.shards_of_miners()) {
     if (shards.count == 0) continue;
