@@ -232,7 +232,7 @@ void AsynchronousCoordinator::send_assignment(MinerIndex miner, engine::Context&
   const auto deadline = parts_.setup.protocol.deadline();
   // A miner that leaves loses its work, so the coordinator waits no longer than until it is back.
   const VirtualTime limit = !deadline ? kNever
-                                      : std::clamp(later(now - head_start, work_->time_limit(miner, *deadline)), now,
+                                      : std::clamp(work_->end_of_time_limit(miner, now - head_start, *deadline), now,
                                                    parts_.presence.next_return(miner, now));
   const VirtualTime due = std::min(limit, parts_.presence.given_up_at(miner, now));
   work_->send(miner, {.tag = item.tag,
@@ -482,7 +482,6 @@ void AsynchronousCoordinator::report(RunOutcome& outcome) const {
     outcome.quota.push_back(mean_quota * static_cast<double>(shards_counted_) /
                             static_cast<double>(parts_.workload.shards()));
   }
-  outcome.idle_retry_s = seconds(work_->idle_retry());
   outcome.largest_deviation = parts_.assigner.largest_deviation();
 }
 

@@ -2,6 +2,7 @@
 #include "protocol/in_flight_work.hpp"
 
 #include "stakemine/core/radix_sort.hpp"
+#include "stakemine/network/message_faults.hpp"
 
 #include "protocol/shared_metrics.hpp"
 
@@ -35,10 +36,24 @@ InFlightWork::InFlightWork(RunParts& parts, RoundState& round)
       steps_(parts),
       affordable_(parts.differential_privacy ? parts.differential_privacy->affordable_releases() : 0) {}
 
-Duration InFlightWork::time_limit(MinerIndex miner, Duration deadline) const {
-  const double doubled_s = std::ldexp(seconds(deadline), miners_[miner].timeouts);
+VirtualTime InFlightWork::end_of_time_limit(MinerIndex miner, VirtualTime now, Duration deadline) const {
+  const VirtualTime plain_end = later(now, deadline);
+  if (miners_[miner].doublings == 0) return plain_end;
+  const double doubled_s = std::ldexp(seconds(deadline), miners_[miner].doublings);
   const double longest_s = std::max(seconds(deadline), config_.longest_retry_s.value_or(kLongestLimit_s));
-  return duration_from_seconds(std::min(doubled_s, longest_s));
+  const VirtualTime doubled_end = later(now, duration_from_seconds(std::min(doubled_s, longest_s)));
+  const VirtualTime return_is_known = later(first_return(miner, now), parts_.presence.latency(miner));
+  return std::max(plain_end, std::min(doubled_end, return_is_known));
+}
+
+// A pause does not count, because the miner keeps its assignment, and responds afterwards.
+VirtualTime InFlightWork::first_return(MinerIndex miner, VirtualTime sent) const {
+  network::MessageFaults* const messages = parts_.setup.messages;
+  const VirtualTime reconnects = messages != nullptr ? messages->cut_until(miner, sent) : sent;
+  if (reconnects > sent) return reconnects;
+  const VirtualTime fails = parts_.faults.fails_at(miner, sent);
+  if (fails == kNever) return kNever;
+  return parts_.setup.availability->next_up(miner, fails);
 }
 
 bool InFlightWork::can_afford(MinerIndex miner) const {
@@ -113,7 +128,7 @@ WorkOutcome InFlightWork::take(MinerIndex miner, VirtualTime now) {
   WorkOutcome& outcome = ended.record.outcome;
   if (parts_.presence.is_admitted(miner)) {
     consecutive_timeouts_ = 0;
-    own.timeouts = own.unexplained_timeouts = 0;
+    own.timeouts = own.unexplained_timeouts = own.doublings = 0;
     if (round_.finished - own.assignment.finished_rounds > config_.max_staleness.value_or(UINT64_MAX))
       outcome = WorkOutcome::late;
   } else {
@@ -182,19 +197,29 @@ std::string InFlightWork::time_out(MinerIndex miner, VirtualTime now) {
   const EndedAssignment ended = end_assignment({.node = miner, .ended = now});
   pass_on(owed_.take_from(miner, of(miner).shards, tag));
   const VirtualTime sent = ended_.emplace_back(ended).record.sent;
-  if (parts_.presence.given_up_at(miner, sent) <= now) return {};  // No time limit has passed.
   Miner& own = miners_[miner];
+  if (parts_.presence.given_up_at(miner, sent) <= now) {  // It has said goodbye, and no time limit has passed.
+    own.doublings = 0;
+    return {};
+  }
   const VirtualTime back = parts_.faults.blocked_until(miner, sent);
   if (back == kNever && !is_complete() && all_are_gone(now))
     return "no miner can work any more: all are down or cut off for good";
-  const bool is_explained = back > sent && back != kNever;
-  if (is_explained) idle_retry_ = std::max(idle_retry_, now - back);
+  const bool has_returned = first_return(miner, sent) <= now;
+  if (has_returned) {
+    own.doublings = 0;
+  } else if (own.doublings < kMostCounted) {
+    ++own.doublings;
+  }
+  // An outage counts once, at its end, so that a run also ends if its miners are never up for long enough.
+  const bool is_explained = back > sent && back != kNever && !has_returned;
   if (own.timeouts < kMostCounted) ++own.timeouts;
   if (!is_explained && own.unexplained_timeouts < kMostCounted) ++own.unexplained_timeouts;
   if (++consecutive_timeouts_ < kMaxTimeouts * busy_ || own.timeouts < kMaxTimeouts) return {};
-  // With a bound on the retries, their number alone does not show that they have outlasted every outage.
+  // If a bound or a return has kept the retries short, their number does not show that all outages are over.
   const auto has_hope = [](const Miner& one) { return !one.is_idle && one.unexplained_timeouts < kMaxTimeouts; };
-  if (config_.longest_retry_s && std::ranges::any_of(miners_, has_hope)) {
+  const bool were_short = config_.longest_retry_s || own.doublings < kMaxTimeouts;
+  if (were_short && std::ranges::any_of(miners_, has_hope)) {
     consecutive_timeouts_ = 0;
     return {};
   }
@@ -264,7 +289,7 @@ void InFlightWork::gather_state() {
 
 void InFlightWork::serialize(Archive& archive) {
   if (archive.reads()) pending_.forget();
-  archive(miners_, arrived_, ended_, busy_, consecutive_timeouts_, idle_retry_, steps_);
+  archive(miners_, arrived_, ended_, busy_, consecutive_timeouts_, steps_);
   if (owed_.is_used()) archive(owed_, gathered_);
   if (archive.reads()) weighed_ = arrived_.size();
 }

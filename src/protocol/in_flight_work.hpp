@@ -57,7 +57,9 @@ class InFlightWork {
   }
   /// The time limit for the response to an assignment doubles after each consecutive timeout, up to "longest_retry".
   /// Otherwise, assignments that are sent again and again could fill a slow link, and none would ever arrive in time.
-  [[nodiscard]] Duration time_limit(MinerIndex miner, Duration deadline) const;
+  /// The time beyond the deadline ends when the miner reports its return from an outage. It then starts again with the
+  /// plain deadline. \return when an assignment that is sent now times out.
+  [[nodiscard]] VirtualTime end_of_time_limit(MinerIndex miner, VirtualTime now, Duration deadline) const;
 
   /// Whether the privacy budget allows another update of the miner.
   [[nodiscard]] bool can_afford(MinerIndex miner) const;
@@ -106,8 +108,6 @@ class InFlightWork {
   void fill(RoundState& round, const BlockRunner& runner);
   /// Enters the assignments that the end of the run cuts off.
   void end_run(RoundState& round, VirtualTime now);
-  /// As RunOutcome::idle_retry_s.
-  [[nodiscard]] Duration idle_retry() const { return idle_retry_; }
 
   /// Collective: brings all updates to the first rank, before that saves them.
   void gather_state();
@@ -120,8 +120,11 @@ class InFlightWork {
     Round computed = 0;  // number of updates so far; used to draw its random slowdowns
     // Both count since its last response, up to a limit. The second leaves out outages that end.
     std::uint8_t timeouts = 0, unexplained_timeouts = 0;
+    std::uint8_t doublings = 0;  // of its time limit: the timeouts since its last response or return
     bool is_idle = true;
-    void serialize(Archive& archive) { archive(assignment, update, computed, timeouts, unexplained_timeouts, is_idle); }
+    void serialize(Archive& archive) {
+      archive(assignment, update, computed, timeouts, unexplained_timeouts, doublings, is_idle);
+    }
   };
   struct Arrived {
     MinerIndex miner = 0;
@@ -140,6 +143,8 @@ class InFlightWork {
 
   /// \param wait has the members that the assignment does not give.
   [[nodiscard]] EndedAssignment end_assignment(Wait wait);
+  /// When the miner is back from the cut, crash or leave that an assignment meets first; kNever if there is none.
+  [[nodiscard]] VirtualTime first_return(MinerIndex miner, VirtualTime sent) const;
   /// Whether the miner may be given copies: it may work, and has not missed its latest deadline.
   [[nodiscard]] bool may_check(MinerIndex miner, VirtualTime now) const;
   /// Whether no update can come from the miner any more, not even one that is on its way.
@@ -164,7 +169,6 @@ class InFlightWork {
   std::vector<EndedAssignment> ended_;      // assignments of the next round
   std::size_t busy_ = 0;          // miners that are not idle
   std::uint64_t consecutive_timeouts_ = 0;
-  Duration idle_retry_{};
   MinerIndex survivor_ = 0;  // only for speed: all_are_gone() begins with this miner
   PendingUpdates pending_;
   OwedWork owed_;

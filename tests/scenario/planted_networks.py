@@ -209,7 +209,6 @@ PLANTED = FEW_PLANTED | {
     "no miner can finish shard": PLAIN
     | {"task": PLAIN["task"] | {"shard_time": {"type": "uniform", "minimum": 5, "maximum": 9}}}
     | protocol(deadline=1),
-    "after an outage had ended": PLAIN | {"rounds": 600} | miners(5) | outage(until=270) | asynchronous(1, deadline=4),
     ("only the fastest miners", "filled the whole buffer"): LEARNING
     | miners(5, speed=100)
     | asynchronous(3)

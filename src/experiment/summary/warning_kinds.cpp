@@ -61,7 +61,6 @@ constexpr WarningKind kWarningKinds[] = {
     {"late_ratings"},
     {"late_sums", "warning", NoteUse::warning, Remedies::by_scale},
     {"lone_quorum"},
-    {"long_retry", "warning", NoteUse::warning, Remedies::by_scale},
     {"long_shard", "warning", NoteUse::one_warning, Remedies::by_scale},
     {"lost_sums", "warning", NoteUse::warning, Remedies::by_scale},
     {"miners_in_step", "warning", NoteUse::one_warning},

@@ -110,17 +110,6 @@ void add_idle_partitions(const Network& network, Warnings& warnings) {
   }
 }
 
-std::string retry_after_outage(const protocol::ProtocolConfig& protocol, const NetworkRun& run) {
-  constexpr double kManyDeadlines = 4, kNotableShare = 0.05;
-  if (run.idle_retry_s <= kManyDeadlines * protocol.deadline_s.value_or(0) ||
-      run.idle_retry_s <= kNotableShare * run.totals["virtual_time_s"].last)
-    return {};
-  return fmt::format(
-      "a miner got no work for {:.4g} s after an outage had ended, because each retry waits twice as long as the last "
-      "one; bound that with /protocol/asynchronous/longest_retry",
-      run.idle_retry_s);
-}
-
 // The setting by which the aggregate differs from the mean of what the miners have computed; empty if there is none.
 std::string_view changer_of_updates(const ExperimentConfig& config, const NetworkRun& run) {
   if (config.privacy) return "/privacy";
@@ -207,7 +196,6 @@ Warnings find_warnings(const Network& network, const NetworkRun& run, const prot
   add_offence_warnings(network, run, warnings);
   add_outage_warnings(network.config.faults, run, warnings);
   add_idle_partitions(network, warnings);
-  add_warning(warnings, "long_retry", retry_after_outage(network.config.protocol, run));
   add_approximation_warnings(network, run, workload, warnings);
   return warnings;
 }

@@ -165,7 +165,7 @@ SettingValues deadline_values(const Draft& draft) {
 }
 
 // Lists bounds for the time limit of an asynchronous assignment, which doubles whenever that is sent again. Without a
-// bound, a miner that returns from a long absence waits about as long again for work.
+// bound, a miner whose messages are lost several times in a row waits long for work.
 SettingValues longest_retry_values(const Draft& draft) {
   static const config::FieldOptions kBound{.dimension = config::Dimension::duration,
                                            .relief = config::shortens("the wait for lost work")};
