@@ -185,7 +185,7 @@ void AsynchronousCoordinator::end_run(std::string reason, engine::Context& conte
   context.stop();
 }
 
-void AsynchronousCoordinator::offer_work(MinerIndex miner, engine::Context& context, Duration head_start) {
+void AsynchronousCoordinator::offer_work(MinerIndex miner, engine::Context& context) {
   if (is_over(round_, parts_)) return;
   work_->make_idle(miner);
   if (work_->of(miner).is_turn) turns_->end_turn();
@@ -194,27 +194,27 @@ void AsynchronousCoordinator::offer_work(MinerIndex miner, engine::Context& cont
       (turns_->is_planned(miner) && parts_.presence.has_left(miner, context.now()) && turns_->ask_for_plan())) {
     ++draw_;
     if (!plan(context)) return;
-    dispatch(miner, context, head_start);
+    dispatch(miner, context);
     return hand_out(context);
   }
-  dispatch(miner, context, head_start);
+  dispatch(miner, context);
   const bool wants_plan = !fill_turns(context) || turns_->is_outdated();
   const bool is_due = wants_plan && (turns_->ask_for_plan() || work_->all_are_idle());
   is_due ? allocate(context) : end_if_deserted(context);
 }
 
-void AsynchronousCoordinator::dispatch(MinerIndex miner, engine::Context& context, Duration head_start) {
-  send_assignment(miner, context, head_start);
+void AsynchronousCoordinator::dispatch(MinerIndex miner, engine::Context& context) {
+  send_assignment(miner, context);
   hand_out_copies(context);
 }
 
 void AsynchronousCoordinator::hand_out_copies(engine::Context& context) {
   while (work_->owed().needs_draws())
     for (const MinerIndex miner : work_->draw_checkers(turns_->planned_miners(), context.now()))
-      send_assignment(miner, context, {});
+      send_assignment(miner, context);
 }
 
-void AsynchronousCoordinator::send_assignment(MinerIndex miner, engine::Context& context, Duration head_start) {
+void AsynchronousCoordinator::send_assignment(MinerIndex miner, engine::Context& context) {
   const VirtualTime now = context.now();
   work_->release_stranded_copies(miner, now);
   if (!work_->is_idle(miner) || parts_.presence.has_left(miner, now) || !work_->can_afford(miner)) return;
@@ -231,16 +231,15 @@ void AsynchronousCoordinator::send_assignment(MinerIndex miner, engine::Context&
   const ShardRange shards = offer->shards;
   const auto deadline = parts_.setup.protocol.deadline();
   // A miner that leaves loses its work, so the coordinator waits no longer than until it is back.
-  const VirtualTime limit = !deadline ? kNever
-                                      : std::clamp(work_->end_of_time_limit(miner, now - head_start, *deadline), now,
-                                                   parts_.presence.next_return(miner, now));
+  VirtualTime limit = kNever;
+  if (deadline)
+    limit = std::min(work_->end_of_time_limit(miner, now, *deadline), parts_.presence.next_return(miner, now));
   const VirtualTime due = std::min(limit, parts_.presence.given_up_at(miner, now));
   work_->send(miner, {.tag = item.tag,
                       .finished_rounds = round_.finished,
                       .shards = shards,
-                      .sent = now - head_start,
+                      .sent = now,
                       .due = due,
-                      .head_start = head_start,
                       .is_turn = offer->is_turn});
   const std::uint64_t bytes = parts_.workload.assignment_bytes(shards);
   const std::vector<ShardRange>& first = first_plan_.shards;
@@ -253,9 +252,9 @@ void AsynchronousCoordinator::send_assignment(MinerIndex miner, engine::Context&
       .timeout = deadline || due != kNever ? std::optional{due - now} : std::nullopt,
       .kind = is_as_at_first ? MessageKind::request : MessageKind::new_request,
       .is_served_by_node = false,
-      .body = is_as_at_first ? engine::Body::of(AssignmentBody{item, head_start})
+      .body = is_as_at_first ? engine::Body::of(AssignmentBody{item})
                              : engine::Body::of(NewAssignmentBody{item.tag, static_cast<std::uint32_t>(shards.first),
-                                                                  static_cast<std::uint32_t>(shards.count), head_start})};
+                                                                  static_cast<std::uint32_t>(shards.count)})};
   parts_.post->send(*messages_, {&errand, 1});
   ++round_.record.requests;
   round_.record.metrics.add(kMessages, 1);
@@ -265,14 +264,16 @@ void AsynchronousCoordinator::send_assignment(MinerIndex miner, engine::Context&
 void AsynchronousCoordinator::begin_again(MinerIndex miner, engine::Context& context) {
   const double grace_s = parts_.setup.protocol.asynchronous.value_or(AsynchronousConfig{}).grace_s;
   if (grace_s == 0) return offer_work(miner, context);
-  if (waiting_.empty()) context.set_timer(duration_from_seconds(grace_s), number_of(MessageKind::busy_time_over), {});
+  const Duration grace = duration_from_seconds(grace_s);
+  const bool is_first = waiting_.empty();
+  if (is_first) grace_ends_ = later(context.now(), grace);
   waiting_.push_back(miner);
-  last_arrival_ = context.now();
+  if (!work_->expects_update_done_by(grace_ends_)) return end_grace(context);
+  if (is_first) context.set_timer(grace, number_of(MessageKind::busy_time_over), {});
 }
 
-// Only now is it known which update was the last. The miners have been working since it arrived.
 void AsynchronousCoordinator::end_grace(engine::Context& context) {
-  for (const MinerIndex miner : std::exchange(waiting_, {})) offer_work(miner, context, context.now() - last_arrival_);
+  for (const MinerIndex miner : std::exchange(waiting_, {})) offer_work(miner, context);
 }
 
 // In a large network, an event waits mostly for its miner's data. Here, the loads of a whole window overlap.
@@ -313,7 +314,10 @@ void AsynchronousCoordinator::handle_inbox(engine::Context& context) {
 
 // The message may have waited, so its own time says when something has happened.
 void AsynchronousCoordinator::handle(const engine::Message& message, engine::Context& context) {
-  if (message.kind == number_of(MessageKind::busy_time_over)) return end_grace(context);
+  if (message.kind == number_of(MessageKind::busy_time_over)) {
+    if (message.time >= grace_ends_) end_grace(context);  // Otherwise, the timer's grace has ended early.
+    return;
+  }
   if (message.kind == number_of(MessageKind::miner_returns)) {
     if (message.time != next_return_) return;  // An earlier return has replaced this timer.
     next_return_ = kNever;
@@ -371,7 +375,7 @@ void AsynchronousCoordinator::show_work(MinerIndex miner, EndedWork ended) {
   ended.miner = miner;
   ended.shards = assignment.shards.count;
   ended.bytes = parts_.workload.assignment_bytes(assignment.shards);
-  ended.sent = assignment.sent + assignment.head_start;
+  ended.sent = assignment.sent;
   if (parts_.speeds) parts_.speeds->measure({.work = ended, .ranges = {&assignment.shards, 1}});
   for (WorkObserver* observer : observers_) observer->work_ended(ended);
 }
@@ -392,7 +396,6 @@ void AsynchronousCoordinator::end_stages(engine::Context& context) {
   if (!stages_->end_wait()) return;
   parts_.path.note_depth(parts_.path.waiting_updates());
   is_in_stages_ = false;
-  last_arrival_ = context.now();  // No miner can begin on the new model before it exists.
   leave_round(context);
   if (!stages_->has_voted() || is_over(round_, parts_)) return go_on(context);
   is_in_stages_ = true;
@@ -460,7 +463,7 @@ void AsynchronousCoordinator::save_checkpoint(engine::Context& context) {
 void AsynchronousCoordinator::serialize(Archive& archive) {
   archive.section("asynchronous");
   archive(*work_, *turns_, parts_.presence, first_plan_, miner_of_slot_, slot_of_miner_);
-  archive(shards_counted_, waiting_, last_arrival_, next_return_, draw_);
+  archive(shards_counted_, waiting_, grace_ends_, next_return_, draw_);
   archive(round_.number, round_.began, round_.record, round_.paused_attackers);
   const ProtocolSetup& setup = parts_.setup;
   if (setup.allocation_speed == stake::SpeedSource::measured) archive(*parts_.speeds, measured_);

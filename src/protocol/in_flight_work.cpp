@@ -99,17 +99,24 @@ VirtualTime InFlightWork::work(MinerIndex miner, VirtualTime now) {
   own.reached = now;
   const AssignedWork assigned = parts_.miner(miner).assignment(own.shards, parts_.population.work_share(miner));
   own.open = parts_.miner(miner).work(assigned, miners_[miner].computed + 1,
-                                      {.sent = own.sent, .begins = now - own.head_start});
+                                      {.sent = own.sent, .begins = now});
   const VirtualTime done = own.open.times.done;
   if (done != kNever) ++miners_[miner].computed;
   const VirtualTime departure = std::max(now, done);
-  return done >= own.due || parts_.faults.fails_at(miner, own.sent) < departure ? kNever : departure;
+  if (done >= own.due || parts_.faults.fails_at(miner, own.sent) < departure) return kNever;
+  if (config_.grace_s > 0) {
+    finishing_.erase({own.departs, miner});  // The assignment may have arrived twice.
+    finishing_.emplace(departure, miner);
+    own.departs = departure;
+  }
+  return departure;
 }
 
 EndedAssignment InFlightWork::end_assignment(Wait wait) {
   const MinerIndex miner = wait.node;
   Assignment& own = miners_[miner].assignment;
   wait.tag = std::exchange(own.tag, 0U);
+  if (own.departs != kNever) finishing_.erase({std::exchange(own.departs, kNever), miner});
   wait.sent = own.sent;
   const bool is_owed = owed_.of(miner) != nullptr;
   const UsualWork usual{.shards = is_owed ? ShardRange{.count = parts_.assigner.shards()[miner]} : own.shards,
@@ -238,8 +245,7 @@ void InFlightWork::add_to_path(MinerIndex miner, VirtualTime arrived, VirtualTim
                               .bytes = parts_.workload.assignment_bytes(own.shards),
                               .response_bytes = parts_.workload.update_message_bytes(),
                               .sent = own.sent,
-                              .reached = own.reached == kNever ? kNever : own.reached - own.head_start,
-                              .held = departure - own.open.times.done,
+                              .reached = own.reached,
                               .done = departure,
                               .returned = arrived,
                               .ended = now});
@@ -291,7 +297,11 @@ void InFlightWork::serialize(Archive& archive) {
   if (archive.reads()) pending_.forget();
   archive(miners_, arrived_, ended_, busy_, consecutive_timeouts_, steps_);
   if (owed_.is_used()) archive(owed_, gathered_);
-  if (archive.reads()) weighed_ = arrived_.size();
+  if (!archive.reads()) return;
+  weighed_ = arrived_.size();
+  finishing_.clear();
+  for (MinerIndex miner = 0; miner < miners_.size(); ++miner)
+    if (of(miner).departs != kNever) finishing_.emplace(of(miner).departs, miner);
 }
 
 void InFlightWork::fill(RoundState& round, const BlockRunner& runner) {

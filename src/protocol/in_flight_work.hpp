@@ -13,8 +13,10 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace stakemine::protocol {
@@ -31,13 +33,13 @@ class InFlightWork {
     std::uint64_t finished_rounds = 0;  ///< when it was sent
     ShardRange shards{};
     VirtualTime sent{}, due = kNever;
-    Duration head_start{};  ///< after a grace, it counts as sent so much earlier than it was
     VirtualTime reached = kNever;
+    VirtualTime departs = kNever;  ///< when its update does
     OpenAssignment open{};
     bool is_turn = false;  ///< as in WorkTurns
 
     void serialize(Archive& archive) {
-      archive(tag, finished_rounds, shards, sent, due, head_start, reached, open, is_turn);
+      archive(tag, finished_rounds, shards, sent, due, reached, departs, open, is_turn);
     }
   };
 
@@ -96,6 +98,11 @@ class InFlightWork {
   [[nodiscard]] std::string time_out(MinerIndex miner, VirtualTime now);
   /// Call it before either of the two. \param arrived kNever if the assignment is due.
   void add_to_path(MinerIndex miner, VirtualTime arrived, VirtualTime now) const;
+  /// Whether a miner whose update is still awaited finishes computing it by this time. Miners report their progress, so
+  /// the coordinator knows this. \pre the config has a grace.
+  [[nodiscard]] bool expects_update_done_by(VirtualTime time) const {
+    return !finishing_.empty() && finishing_.begin()->first <= time;
+  }
   /// The miner waits for work.
   void make_idle(MinerIndex miner);
 
@@ -170,6 +177,7 @@ class InFlightWork {
   std::size_t busy_ = 0;          // miners that are not idle
   std::uint64_t consecutive_timeouts_ = 0;
   MinerIndex survivor_ = 0;  // only for speed: all_are_gone() begins with this miner
+  std::set<std::pair<VirtualTime, MinerIndex>> finishing_;  // by Assignment::departs; empty without a grace
   PendingUpdates pending_;
   OwedWork owed_;
   StepMatching steps_;

@@ -63,13 +63,12 @@ class AsynchronousCoordinator final : public engine::ActorGroup {
   void hand_out(engine::Context& context);
   /// \return false if a turn is still free, and the plan has no miner for it.
   bool fill_turns(engine::Context& context);
-  /// A miner's assignment has ended. \param head_start as for dispatch().
-  void offer_work(MinerIndex miner, engine::Context& context, Duration head_start = {});
-  /// Sends an assignment, if the miner is idle and the plan has one for it. \param head_start time for which the miner
-  /// has already worked on it.
-  void dispatch(MinerIndex miner, engine::Context& context, Duration head_start = {});
+  /// A miner's assignment has ended.
+  void offer_work(MinerIndex miner, engine::Context& context);
+  /// Sends an assignment, if the miner is idle and the plan has one for it.
+  void dispatch(MinerIndex miner, engine::Context& context);
   /// The same without hand_out_copies().
-  void send_assignment(MinerIndex miner, engine::Context& context, Duration head_start);
+  void send_assignment(MinerIndex miner, engine::Context& context);
   /// Draws the checkers of new copies, and sends work to the idle miners that now have some.
   void hand_out_copies(engine::Context& context);
   /// Sends the next assignment of a miner whose update has arrived, or lets it wait for others that arrive soon.
@@ -106,7 +105,7 @@ class AsynchronousCoordinator final : public engine::ActorGroup {
   WorkObservers observers_;           // of this round
   std::uint64_t shards_counted_ = 0;  // over all rounds
   std::vector<MinerIndex> waiting_;   // miners that begin again together
-  VirtualTime last_arrival_{};        // of their updates
+  VirtualTime grace_ends_{};          // they wait no longer than this
   VirtualTime next_return_ = kNever;  // of a miner that has left; a timer is set for it
   Round draw_ = 1;                    // the round whose random numbers decide who works
   std::uint64_t measured_ = 0;        // speeds since the last plan

@@ -11,7 +11,6 @@ namespace stakemine::protocol {
 /// The body of an assignment. Network faults are drawn by the tag, with which it begins.
 struct AssignmentBody {
   engine::ScatterItem item;
-  Duration head_start{};  ///< The assignment counts as sent this much earlier than it was.
 };
 
 /// The body of an assignment of other shards than those of the first plan.
@@ -19,7 +18,6 @@ struct NewAssignmentBody {
   std::uint64_t tag = 0;
   std::uint32_t first_shard = 0;
   std::uint32_t shards = 0;
-  Duration head_start{};
 };
 
 }  // namespace stakemine::protocol

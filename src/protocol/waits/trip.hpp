@@ -28,7 +28,7 @@ struct RoundTrip {
   VirtualTime departed{};         ///< from the coordinator's queue
   VirtualTime reached = kNever;   ///< the miner has all that it needs
   VirtualTime ready{};            ///< it has finished the chunk before this one
-  Duration held{};                ///< how long the work then waited, for a thread or for the end of a grace
+  Duration held{};                ///< how long the work then waited for a thread
   VirtualTime done = kNever;      ///< the response departs
   VirtualTime returned = kNever;  ///< it has passed the links
   VirtualTime ended{};            ///< the coordinator has handled it, or waits no longer

@@ -22,12 +22,11 @@ struct Handling {
 
 void check_load(const CheckedRun& run, const CheckedRound& round, const LawCheck& law) {
   const LawCheck::RowLocation location{.round = round.number};
-  const bool has_head_starts = run.config.protocol.asynchronous && run.config.protocol.asynchronous->grace_s > 0;
   std::vector<Handling> messages;
   double last_s = -kNoTime;
   for (const Wait& wait : round.waits)
     for (const Assignment* work : wait.assignments) {
-      if (work->began_s != kNoTime && !run.has_own_clocks && !has_head_starts)
+      if (work->began_s != kNoTime && !run.has_own_clocks)
         messages.push_back({work->sent_s, work->began_s - run.population.latency_s[work->miner]});
       if (work->arrived_s == kNoTime) continue;
       messages.push_back({work->arrived_s - run.message_s, work->arrived_s});
