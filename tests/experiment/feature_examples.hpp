@@ -140,6 +140,8 @@ inline std::map<std::string, Changes> feature_examples() {
       {R"(a training other than "federated_averaging")", gradient},
       {"a training without private steps", scaffold},
       {"batch_size", training("batch_size=3")},
+      {"local_steps with a batch_size", training("batch_size=4")},
+      {"the batch_size of a gradient", gradient + training("batch_size=3")},
       {"worker_momentum", gradient + training("worker_momentum=0.5")},
       {"server_optimizer", training("server_optimizer=momentum")},
       {"server_learning_rate", training("server_learning_rate=0.5")},

@@ -61,17 +61,6 @@ TEST(ShiftedWeights, TheLuckOfFewDrawsIsNoShift) {
       Not(HasSubstr("aggregation weight")));
 }
 
-TEST(BatchesInChunks, NameTheKeyThatDividesTheWork) {
-  const Changes chunks{"/rounds=2", "/task/placement=coordinator", "/protocol/dispatch/chunk=1"};
-  const Changes batch{"/task/training/batch_size=8"}, gradient = chunks + central_data();
-  EXPECT_THAT(warnings_with(gradient + batch), HasSubstr("use `batch_share`"));
-  EXPECT_THAT(warnings_with(chunks + batch), HasSubstr("use `local_epochs`"));
-  for (const Changes& divided : {gradient + Changes{"/task/training/batch_share=0.1"},
-                                 gradient + batch + Changes{"/protocol/dispatch/chunk=1000"},
-                                 chunks + batch + Changes{"/task/training/local_steps=null"}})
-    EXPECT_THAT(warnings_with(divided), Not(HasSubstr("each chunk"))) << divided.back();
-}
-
 TEST(CancelledAttack, IsNamedIfItsStrengthChangesNothing) {
   for (const std::string classes : {"2", "3"}) {
     const Changes attack{R"(/miners=[{"count": 8}, {"count": 2, "behavior": "small_deviation"}])", "/rounds=3",

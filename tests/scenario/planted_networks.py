@@ -120,8 +120,6 @@ PLANTED = FEW_PLANTED | {
     | aggregation(type="mean", weighting="stake")
     | incentives(reward="work_times_quality"),
     "cannot move this model": learning(data=DATA | {"centers": 2}) | miners(behavior="small_deviation"),
-    "each chunk computes": learning(placement="coordinator", training={"type": "distributed_gradient", "batch_size": 2})
-    | protocol(dispatch={"chunk": 1}),
     ("nobody is paid for", "no validator votes"): PLAIN
     | incentives(rounds_per_epoch=9, slashing={"missed_votes": 0.1}),
     ("has rated only about", "a validator rates only 1"): PLAIN | {"rounds": 1} | yuma() | validators(sample=1),

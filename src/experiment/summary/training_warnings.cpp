@@ -164,23 +164,6 @@ std::string shifted_weights(const Network& network, const NetworkRun& run, const
                                              : "that `client_sampling` draws for one round (`clients_per_round`)");
 }
 
-std::string batches_in_chunks(const Network& network, const NetworkRun& run, const protocol::Workload& workload) {
-  constexpr double kNotablyMore = 1.05;
-  const auto* const task = network.config.task.options_as<learning::LearningTaskConfig>();
-  const std::uint64_t assignments = run.totals["participants"].count() * network.config.protocol.replication.copies;
-  if (task == nullptr || run.totals.rounds() == 0 || run.dispatch.chunks <= assignments) return {};
-  const std::uint64_t shards = std::min(workload.shards(), std::ranges::max(run.shards) / run.totals.rounds());
-  const std::uint64_t half = shards / 2;
-  if (half == 0 || workload.flops(0, {0, half}) + workload.flops(0, {half, shards - half}) <=
-                       kNotablyMore * workload.flops(0, {0, shards}))
-    return {};
-  const bool is_one_step = task->training.is<learning::DistributedGradient>();
-  return fmt::format(
-      "each chunk computes {}, so /protocol/dispatch multiplies the work; to divide it, use `{}` instead",
-      is_one_step ? "a whole batch of `batch_size` rows" : "all `local_steps`",
-      is_one_step ? "batch_share" : "local_epochs");
-}
-
 // The gradients of two classes are opposite, so their standard deviations are equal.
 std::string cancelled_attack(const Network& network) {
   const auto* const task = network.config.task.options_as<learning::LearningTaskConfig>();

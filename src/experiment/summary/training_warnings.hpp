@@ -12,9 +12,6 @@ namespace stakemine::experiment {
 /// the weighting has given, or from the stakes if clients are drawn by stake.
 [[nodiscard]] std::string shifted_weights(const Network& network, const NetworkRun& run,
                                           const protocol::Workload& workload);
-/// Warns if a miner's chunks together are more work than its shards in one piece.
-[[nodiscard]] std::string batches_in_chunks(const Network& network, const NetworkRun& run,
-                                            const protocol::Workload& workload);
 /// Warns of an attack in a direction that the model ignores.
 [[nodiscard]] std::string cancelled_attack(const Network& network);
 

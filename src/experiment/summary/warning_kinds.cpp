@@ -45,7 +45,6 @@ constexpr WarningKind kWarningKinds[] = {
     // A run.
     {"all_in_jail"},
     {"all_overdue", "warning", NoteUse::warning, Remedies::by_scale},
-    {"batches_in_chunks"},
     {"cancelled_attack"},
     {"clipped_class_weights"},
     {"coarse_shards", "warning", NoteUse::one_warning, Remedies::by_scale},

@@ -190,7 +190,6 @@ Warnings find_warnings(const Network& network, const NetworkRun& run, const prot
   add_privacy_warnings(network, run, workload, warnings);
   add_aggregation_warnings(network, run, workload, warnings);
   add_warning(warnings, "shifted_weights", shifted_weights(network, run, workload));
-  add_warning(warnings, "batches_in_chunks", batches_in_chunks(network, run, workload));
   add_warning(warnings, "cancelled_attack", cancelled_attack(network));
   add_warning(warnings, "control_variates", drifting_control_variates(network, run, workload));
   add_offence_warnings(network, run, warnings);
