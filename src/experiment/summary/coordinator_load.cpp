@@ -10,6 +10,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include <fmt/core.h>
+
 namespace stakemine::experiment {
 namespace {
 
@@ -35,6 +37,8 @@ OwnMessages messages_of_coordinator(const ExperimentConfig& config, const Networ
 void report_messages(const ExperimentConfig& config, const NetworkRun& run, RunResult& result) {
   // A toy network without latencies has a high rate too, but its time says nothing anyway.
   constexpr double kManyInASecond = 50'000, kFewInARun = 1000;
+  // With `dispatch`, the coordinator schedules each chunk. At 0.1 ms a message, it is always busy at this rate.
+  constexpr double kManyScheduledInASecond = 10'000;
   Summary& summary = result.summary;
   const std::optional<double> each_s = config.protocol.message_time_s;
   if (config.exchange.is_direct()) {
@@ -45,13 +49,15 @@ void report_messages(const ExperimentConfig& config, const NetworkRun& run, RunR
   }
   const OwnMessages messages = messages_of_coordinator(config, run, result);
   const double per_s = messages.all / summary.virtual_time_s;
+  const double max_per_s = config.protocol.dispatch ? kManyScheduledInASecond : kManyInASecond;
   if (each_s) {
     summary.coordinator = {per_s, std::min(1.0, per_s * *each_s)};
-  } else if (std::max(per_s, messages.at_once) > kManyInASecond && messages.all >= kFewInARun) {
+  } else if ((per_s > max_per_s || messages.at_once > kManyInASecond) && messages.all >= kFewInARun) {
     summary.coordinator = CoordinatorReport{per_s};
     add_warning(summary, "untimed_messages",
-                "the coordinator handles more than 50,000 messages in a second, and no time was assumed for them; set "
-                "/protocol/message_time");
+                fmt::format("the coordinator handles more than {:.0f},000 messages in a second, and no time was assumed "
+                            "for them; set /protocol/message_time",
+                            max_per_s / 1000));
   }
 }
 
