@@ -95,7 +95,8 @@ class Settings(Case):
 
     def test_per_core(self):
         miners = [{"count": 2, "cores": 8}]
-        decided = self.scale(2, task=listed(([20] + [1] * 7) * 8), miners=miners, protocol={"dispatch": {"queue": "shared", "per_core": False}})
+        protocol = {"dispatch": {"queue": "shared", "per_core": False}}
+        decided = self.scale(2, task=listed(([20] + [1] * 7) * 8), miners=miners, protocol=protocol)
         self.check(decided, {"/protocol/dispatch/per_core": True}, 31)
 
     def test_a_queue_with_checks_needs_pieces(self):

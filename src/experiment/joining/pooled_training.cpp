@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "experiment/config/protocol_defaults.hpp"
 #include "experiment/joining/pooled_training.hpp"
 
 #include "stakemine/learning/config.hpp"
 #include "stakemine/learning/distributed_gradient.hpp"
 #include "stakemine/learning/federated_averaging.hpp"
 #include "stakemine/learning/scaffold.hpp"
+
+#include "experiment/config/protocol_defaults.hpp"
 
 #include <algorithm>
 #include <cmath>

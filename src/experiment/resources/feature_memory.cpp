@@ -180,7 +180,8 @@ void check_chunks(const Network& network, const protocol::Workload& workload) {
   check_pieces(network, workload);
   if (!config.protocol.dispatch) return;
   const protocol::DispatchConfig rules = *resolved_protocol(config).dispatch;
-  const std::uint64_t chunks = protocol::most_chunks(resolved_protocol(config), workload.shards(), config.miner_count());
+  const std::uint64_t chunks =
+      protocol::most_chunks(resolved_protocol(config), workload.shards(), config.miner_count());
   const double bytes =
       chunk_bytes(config, workload.shards(), sizeof(double) * static_cast<double>(workload.update_size()), 1);
   const double limit = limit_or_usable_bytes(config.runtime.memory_limit_bytes);

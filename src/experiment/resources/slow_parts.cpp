@@ -41,8 +41,7 @@ class SlowParts {
         miners_(static_cast<double>(config.miner_count())),
         rounds_(static_cast<double>(config.rounds)),
         updates_(std::min(miners_, needs.clients.value_or(needs.drawn_share * miners_))) {
-    if (config.protocol.is_asynchronous())
-      updates_ = static_cast<double>(buffer_size(config));
+    if (config.protocol.is_asynchronous()) updates_ = static_cast<double>(buffer_size(config));
   }
 
   std::vector<std::string> find() && {

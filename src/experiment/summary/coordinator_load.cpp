@@ -54,10 +54,11 @@ void report_messages(const ExperimentConfig& config, const NetworkRun& run, RunR
     summary.coordinator = {per_s, std::min(1.0, per_s * *each_s)};
   } else if ((per_s > max_per_s || messages.at_once > kManyInASecond) && messages.all >= kFewInARun) {
     summary.coordinator = CoordinatorReport{per_s};
-    add_warning(summary, "untimed_messages",
-                fmt::format("the coordinator handles more than {:.0f},000 messages in a second, and no time was assumed "
-                            "for them; set /protocol/message_time",
-                            max_per_s / 1000));
+    add_warning(
+        summary, "untimed_messages",
+        fmt::format("the coordinator handles more than {:.0f},000 messages in a second, and no time was assumed "
+                    "for them; set /protocol/message_time",
+                    max_per_s / 1000));
   }
 }
 
