@@ -6,6 +6,7 @@
 
 #include "core/input_transcript.hpp"
 #include "experiment/config/features.hpp"
+#include "experiment/config/protocol_defaults.hpp"
 #include "experiment/config/usable_cores.hpp"
 #include "experiment/summary/cost.hpp"
 
@@ -116,7 +117,7 @@ bool retries_only_after_leaves(const ExperimentConfig& config) {
 }
 
 protocol::ProtocolConfig resolved_protocol(const ExperimentConfig& config, const protocol::Population& population) {
-  protocol::ProtocolConfig rules = config.protocol;
+  protocol::ProtocolConfig rules = protocol_with_defaults(config);
   if (!rules.coordinator_speed_flops && has_timed_audits(config))
     rules.coordinator_speed_flops = median_speed_flops(config, population);
   if (!rules.notices_leave() && notices_leave(config)) rules.notice_leave = true;

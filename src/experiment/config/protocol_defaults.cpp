@@ -65,7 +65,7 @@ void check_buffer(const ExperimentConfig& config, config::Reader& reader) {
                   fmt::format(R"(is {}, but "{}" needs 3 updates to find a majority; {})", buffer, rule, remedy));
 }
 
-protocol::ProtocolConfig resolved_protocol(const ExperimentConfig& config) {
+protocol::ProtocolConfig protocol_with_defaults(const ExperimentConfig& config) {
   protocol::ProtocolConfig rules = config.protocol;
   if (rules.dispatch) rules.dispatch->per_core = fetches_per_core(config);
   if (rules.is_asynchronous()) {

@@ -19,7 +19,7 @@ namespace stakemine::experiment {
 /// Refuses a buffer in which a robust rule could find no majority.
 void check_buffer(const ExperimentConfig& config, config::Reader& reader);
 
-/// Returns the section "protocol" with these defaults filled in, as a run needs it.
-[[nodiscard]] protocol::ProtocolConfig resolved_protocol(const ExperimentConfig& config);
+/// Returns the section "protocol" with these defaults filled in. resolved_protocol() adds those of the hardware.
+[[nodiscard]] protocol::ProtocolConfig protocol_with_defaults(const ExperimentConfig& config);
 
 }  // namespace stakemine::experiment

@@ -83,7 +83,7 @@ std::uint64_t most_shards_of_task(const ExperimentConfig& config, const tasks::T
 }
 
 double most_open_chunks(const ExperimentConfig& config, std::uint64_t shards) {
-  const protocol::DispatchConfig rules = *resolved_protocol(config).dispatch;
+  const protocol::DispatchConfig rules = *protocol_with_defaults(config).dispatch;
   double workers = 0;
   for (const MinerGroup& group : config.miners)
     workers +=
@@ -96,7 +96,7 @@ double most_open_chunks(const ExperimentConfig& config, std::uint64_t shards) {
 // attackers may need twice.
 double chunk_bytes(const ExperimentConfig& config, std::uint64_t shards, double update_bytes, double copies) {
   constexpr double kOpenChunkBytes = 1500;
-  const protocol::ProtocolConfig rules = resolved_protocol(config);
+  const protocol::ProtocolConfig rules = protocol_with_defaults(config);
   const auto chunks = static_cast<double>(protocol::most_chunks(rules, shards, config.miner_count()));
   return kOpenChunkBytes * most_open_chunks(config, shards) + copies * chunks * (kChunkBytes + 2 * update_bytes);
 }
@@ -179,9 +179,9 @@ void check_chunks(const Network& network, const protocol::Workload& workload) {
   const ExperimentConfig& config = network.config;
   check_pieces(network, workload);
   if (!config.protocol.dispatch) return;
-  const protocol::DispatchConfig rules = *resolved_protocol(config).dispatch;
+  const protocol::DispatchConfig rules = *protocol_with_defaults(config).dispatch;
   const std::uint64_t chunks =
-      protocol::most_chunks(resolved_protocol(config), workload.shards(), config.miner_count());
+      protocol::most_chunks(protocol_with_defaults(config), workload.shards(), config.miner_count());
   const double bytes =
       chunk_bytes(config, workload.shards(), sizeof(double) * static_cast<double>(workload.update_size()), 1);
   const double limit = limit_or_usable_bytes(config.runtime.memory_limit_bytes);
