@@ -24,7 +24,6 @@ _KEYS = {
     f"{PLACE}/training": (
         "clients_per_round",
         "client_sampling",
-        "client_draw",
         "server_optimizer",
         "server_learning_rate",
         "beta1",

@@ -302,7 +302,7 @@ std::vector<MinerIndex> Assigner::clients(Round round) {
   if (!wanted) return able;
   const DrawInputs inputs{*this, able};
   const learning::ClientDraw from = inputs.of_round(round);
-  if (wanted->method == learning::DrawMethod::sparse && !pool_.draws) pool_.draws = wanted->by->prepare(from);
+  if (!pool_.draws) pool_.draws = config::call_member(*wanted->by, [&] { return wanted->by->prepare(from); });
   std::vector<MinerIndex> drawn =
       config::call_member(*wanted->by, [&] { return pool_.draws ? pool_.draws->draw(round) : wanted->by->draw(from); });
   for (const MinerIndex miner : drawn)

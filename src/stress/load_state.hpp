@@ -16,8 +16,8 @@
 
 namespace stakemine::stress {
 
-/// The purpose of all random draws of loads. It differs from the purposes of runs and studies (core/random.hpp).
-inline constexpr Purpose kStressDraws{65};
+/// The purpose of all random draws of loads.
+inline constexpr Purpose kStressDraws = Purpose::stress;
 
 /// Kinds of messages. Messages from kData to kWake contain stamps.
 enum Kind : std::uint32_t { kData = 1, kAcknowledged, kReturned, kWake, kTick, kRetry };

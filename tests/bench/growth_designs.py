@@ -87,8 +87,9 @@ def frequent(effect: str) -> Config:
 
 def asynchronous(buffer: Callable[[int], int]) -> Change:
     """Each miner sends five updates on average."""
-    return lambda miners: {"rounds": 5 * miners // buffer(miners)} | protocol(
-        mode="asynchronous", asynchronous={"buffer": buffer(miners)}
+    return lambda miners: (
+        {"rounds": 5 * miners // buffer(miners)}
+        | protocol(mode="asynchronous", asynchronous={"buffer": buffer(miners)})
     )
 
 
@@ -186,9 +187,9 @@ LINEAR: dict[str, list[Change]] = {
     "delegation": [shards, {"incentives": {"delegation": DELEGATORS}}],
     "measured-speed": [shards, {"allocation": {"type": "webster", "speed": "measured"}}],
     "learn": [learning],
-    "learn-100-clients": [learning, clients(client_draw="sparse")],
-    "learn-100-by-stake": [learning, clients(client_draw="sparse", client_sampling="stake")],
-    "learn-100-poisson": [learning, clients(client_draw="sparse", client_sampling="poisson")],
+    "learn-100-clients": [learning, clients()],
+    "learn-100-by-stake": [learning, clients(client_sampling="stake")],
+    "learn-100-poisson": [learning, clients(client_sampling="poisson")],
     "learn-top-k": [learning, {"exchange": {"compression": [{"type": "top_k", "share": 0.25}], "error_feedback": 1}}],
     "learn-gossip": [learning, {"task": {"training": {"type": "federated_averaging"}}}, GOSSIP],
     "learn-quality-pay": [learning, {"incentives": {"reward": "work_times_quality"}}],
@@ -213,7 +214,6 @@ QUADRATIC: dict[str, list[Change]] = {
     "ring-loss": [timing, RING, LOSS],
     "learn-krum": [learning, attackers("sign_flip"), {"aggregation": "krum"}],
     "learn-bulyan": [learning, attackers("sign_flip"), {"aggregation": "bulyan"}],
-    "learn-dense-clients": [learning, clients()],
     "async-scores": [learning, EACH_UPDATE],
     "async-leave": [shards, BUFFER_100, churn("leave")],
     "async-reputation": [shards, BUFFER_100, attackers("free_rider"), AUDITED],
@@ -239,7 +239,13 @@ FAULT_TOLERANT: dict[str, list[Change]] = {
     "heartbeats-sums": [HEARTBEATS, protocol(accumulate=True)],
 }
 OFTEN_FAILING: dict[str, list[Change]] = {
-    f"{name}-frequent-{kind}": [shards, {"task": {"shard_work": "2 Gflop"}}, protocol(deadline="30 s"), faults, *changes]
+    f"{name}-frequent-{kind}": [
+        shards,
+        {"task": {"shard_work": "2 Gflop"}},
+        protocol(deadline="30 s"),
+        faults,
+        *changes,
+    ]
     for name, changes in FAULT_TOLERANT.items()
     for kind, faults in FREQUENT_FAULTS.items()
 }

@@ -197,7 +197,6 @@ class SlowRuns(unittest.TestCase):
 
     def test_a_slow_part_is_named_with_its_remedy(self):
         for name, miners, words in (
-            ("learn-dense-clients", 100_000, 'add "client_draw": "sparse"'),
             ("ring-churn", 10_000, "/faults/churn: the ring starts again"),
             ("graph-shared-sites", 50_000, 'use "split_duplex"'),
             ("learn-krum", 7000, "/aggregation: it compares all pairs"),

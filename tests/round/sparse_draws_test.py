@@ -9,7 +9,6 @@ from pathlib import Path
 from stored_run import run_tables
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "bench"))
-from growth_bench import measure
 from growth_designs import design, merged
 
 PROGRAM = sys.argv.pop(1)
@@ -17,7 +16,7 @@ PROGRAM = sys.argv.pop(1)
 
 def with_clients(miners: list, rounds: int, **training) -> dict:
     count = sum(group.get("count", 1) for group in miners)
-    task = {"training": {"client_draw": "sparse", **training}, "data": {"n_samples": 5 * count}}
+    task = {"training": training, "data": {"n_samples": 5 * count}}
     return merged(design("learn-100-clients", count), {"miners": miners, "rounds": rounds, "task": task})
 
 
@@ -68,11 +67,6 @@ class SparseDraws(unittest.TestCase):
         history = run_tables(PROGRAM, config)["history"]
         sent = [float(row["sent_s"]) for row in history if int(row["miner"]) < 3]
         self.assertEqual({(time_s > 0.5) + (time_s >= 1.5) for time_s in sent}, {0, 2})
-
-    def test_it_needs_clients(self):
-        config = with_clients([{"count": 10}], 1)
-        del config["task"]["training"]["clients_per_round"]
-        self.assertIn("/task/training/client_draw: has no effect", measure(PROGRAM, config).text)
 
 
 class FewWorkers(unittest.TestCase):

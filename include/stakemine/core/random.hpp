@@ -39,6 +39,8 @@ enum class Purpose : std::uint64_t {
   ties = 47,
   range_order = 48,
   bootstrap = 64,  // used by studies, not by runs
+  stress = 65,
+  clients = 66,
 };
 
 /// One stream of draws. Copyable; not thread-safe (create one for each use, which costs nothing). About 3 ns per draw.

@@ -31,13 +31,6 @@ class SparseDraws {
   [[nodiscard]] virtual std::vector<MinerIndex> draw(Round round) = 0;
 };
 
-/// Both methods give the same probabilities, but use different random numbers.
-enum class DrawMethod {
-  dense,   ///< ClientSampling::draw()
-  sparse,  ///< ClientSampling::prepare()
-};
-[[nodiscard]] std::span<const std::pair<std::string_view, DrawMethod>> enum_names(DrawMethod);
-
 /// Immutable, thread-safe.
 class ClientSampling {
  public:
@@ -46,7 +39,8 @@ class ClientSampling {
 
   /// Draws the participants; ascending. The result depends on the arguments alone.
   [[nodiscard]] virtual std::vector<MinerIndex> draw(const ClientDraw& from) const = 0;
-  /// Prepares draws that take no random number for each miner. It copies what it needs. Null if it cannot.
+  /// Prepares draws that take no random number for each miner. It copies what it needs. Null if it cannot; a run then
+  /// calls draw() in each round.
   [[nodiscard]] virtual std::unique_ptr<SparseDraws> prepare(const ClientDraw&) const { return nullptr; }
   /// [able] The probability with which each miner takes part, if each is drawn independently of the others; nothing
   /// otherwise. If the miners cannot reach the wanted number, each has the highest rate. \throws UserError that names
@@ -63,8 +57,7 @@ class UniformSampling final : public ClientSampling {
   [[nodiscard]] std::unique_ptr<SparseDraws> prepare(const ClientDraw& from) const override;
 };
 
-/// Draws one miner after another without replacement, with probability proportional to stake (Efraimidis and Spirakis
-/// 2006, "Weighted random sampling with a reservoir").
+/// Draws one miner after another without replacement, with probability proportional to stake.
 class StakeSampling final : public ClientSampling {
  public:
   [[nodiscard]] std::vector<MinerIndex> draw(const ClientDraw& from) const override;
@@ -98,7 +91,6 @@ struct ClientsPerRound {
   std::uint64_t count = 0;
   std::shared_ptr<const ClientSampling> by;
   std::optional<double> percent{};  ///< in (0, 100], of the miners that are present; replaces `count`
-  DrawMethod method = DrawMethod::dense;
 
   /// The number that is wanted if so many miners are present. A share is rounded up.
   [[nodiscard]] std::uint64_t among(std::uint64_t present) const;

@@ -47,13 +47,7 @@ config::Description<T>&& describe_local_descent(config::Description<T>&& descrip
           {.range = config::at_least(1)})
       .template field<config::Choice<ClientSampling>>("client_sampling", &T::client_sampling,
                                                       "How the clients of a round are drawn.")
-      .template field<std::optional<DrawMethod>>(
-          "client_draw", &T::client_draw,
-          "dense: each round takes a random number for every miner. sparse: only for the clients, which is much faster "
-          "among many miners. The probabilities are the same, but a seed gives other clients. Default: dense.")
       .check([](const T& options, const config::ReportError& report_error) {
-        if (options.client_draw == DrawMethod::sparse && !options.clients_per_round.is_given())
-          report_error("client_draw", "has no effect if all miners take part; add clients_per_round, or remove it");
         if (!options.client_sampling.template is<UniformSampling>() && !options.clients_per_round.is_given())
           report_error("client_sampling", "has no effect if all miners take part; add clients_per_round, or remove it");
       });

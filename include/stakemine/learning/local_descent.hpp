@@ -33,7 +33,6 @@ struct LocalDescent {
   config::Choice<Schedule> schedule = Schedule::family().choose("constant");
   ClientCount clients_per_round{};
   config::Choice<ClientSampling> client_sampling = ClientSampling::family().choose("uniform");
-  std::optional<DrawMethod> client_draw{};  ///< absent: dense
 
   [[nodiscard]] std::optional<ClientsPerRound> clients() const;
   /// Number of rows in a batch, for a miner with this many rows.

@@ -50,7 +50,6 @@ class SlowParts {
     check_shared_links();
     if (config_.exchange.is_direct()) check_ring();
     if (kMinersPerWorker * updates_ > miners_) return std::move(lines_);
-    check_client_draw();
     check_evaluation();
     check_visits();
     return std::move(lines_);
@@ -121,16 +120,6 @@ class SlowParts {
           "pieces", "set it to false");
     if (std::ranges::any_of(faults.churn, &network::ChurnConfig::can_lose))
       add("/faults/churn", "the ring starts again for each miner that fails", steps, "hops", kRemedy);
-  }
-
-  void check_client_draw() {
-    const auto clients = task_->clients();
-    if (!clients || clients->method == learning::DrawMethod::sparse) return;
-    const double drawn = static_cast<double>(clients->among(config_.miner_count()));
-    const double keys = miners_ * rounds_ * std::min(1.0, updates_ / drawn);
-    if (keys >= kManyCostlySteps)
-      add("/task/training/clients_per_round", "each draw takes a random number for every miner", keys, "numbers",
-          R"(add "client_draw": "sparse" beside it, which draws other clients with the same probabilities)");
   }
 
   void check_evaluation() {

@@ -3,7 +3,6 @@
 
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/random.hpp"
 #include "stakemine/learning/participation_rates.hpp"
 
 #include <algorithm>
@@ -13,26 +12,6 @@
 #include <fmt/core.h>
 
 namespace stakemine::learning {
-namespace {
-
-// Weighted sampling without replacement: takes the smallest values of exponential variates divided by the weights.
-template <class WeightOf>
-std::vector<MinerIndex> draw_without_replacement(const ClientDraw& from, const WeightOf& weight_of) {
-  std::vector<MinerIndex> chosen(from.able.begin(), from.able.end());
-  if (from.count >= chosen.size()) return chosen;
-  std::vector<double> key(from.stakes.size());
-  for (const MinerIndex miner : chosen)
-    // The key is infinite for miners without stake, which are chosen last.
-    key[miner] =
-        KeyedRandom{from.seed, Purpose::allocation_order, miner + 1U, from.round}.exponential() / weight_of(miner);
-  const auto end = chosen.begin() + static_cast<std::ptrdiff_t>(from.count);
-  std::ranges::nth_element(chosen, end, {}, [&](MinerIndex miner) { return std::pair{key[miner], miner}; });
-  chosen.erase(end, chosen.end());
-  std::ranges::sort(chosen);
-  return chosen;
-}
-
-}  // namespace
 
 std::span<const std::pair<std::string_view, RateBy>> enum_names(RateBy) {
   static constexpr std::array kNames{std::pair{std::string_view{"stake"}, RateBy::stake},
@@ -62,11 +41,11 @@ const config::Family<ClientSampling>& ClientSampling::family() {
 }
 
 std::vector<MinerIndex> UniformSampling::draw(const ClientDraw& from) const {
-  return draw_without_replacement(from, [](MinerIndex) { return 1.0; });
+  return prepare(from)->draw(from.round);
 }
 
 std::vector<MinerIndex> StakeSampling::draw(const ClientDraw& from) const {
-  return draw_without_replacement(from, [&](MinerIndex miner) { return static_cast<double>(from.stakes[miner]); });
+  return prepare(from)->draw(from.round);
 }
 
 const config::ObjectDescription& PoissonSampling::Options::description() {
@@ -98,12 +77,7 @@ std::optional<std::vector<double>> PoissonSampling::independent_rates(const Clie
 }
 
 std::vector<MinerIndex> PoissonSampling::draw(const ClientDraw& from) const {
-  const std::vector<double> rates = independent_rates(from).value();
-  std::vector<MinerIndex> drawn;
-  for (std::size_t i = 0; i < rates.size(); ++i)
-    if (KeyedRandom{from.seed, Purpose::allocation_order, from.able[i] + 1U, from.round}.uniform() < rates[i])
-      drawn.push_back(from.able[i]);
-  return drawn;
+  return prepare(from)->draw(from.round);
 }
 
 }  // namespace stakemine::learning

@@ -127,8 +127,7 @@ std::optional<ClientsPerRound> LocalDescent::clients() const {
   if (!clients_per_round.is_given()) return std::nullopt;
   return ClientsPerRound{.count = clients_per_round.value_or(0),
                          .by = client_sampling.make(),
-                         .percent = clients_per_round.has_value() ? std::nullopt : clients_per_round.percent,
-                         .method = client_draw.value_or(DrawMethod::dense)};
+                         .percent = clients_per_round.has_value() ? std::nullopt : clients_per_round.percent};
 }
 
 std::uint64_t LocalDescent::batch_of(std::uint64_t rows) const {

@@ -3,7 +3,6 @@
 #include "stakemine/learning/client_sampling.hpp"
 
 #include <algorithm>
-#include <array>
 #include <bit>
 #include <cmath>
 #include <set>
@@ -13,8 +12,7 @@ namespace stakemine::learning {
 namespace {
 
 KeyedRandom sparse_random(std::uint64_t seed, Round round) {
-  constexpr std::uint64_t kClientsNode = std::uint64_t{1} << 37U;  // No miner's own draws use this key.
-  return {seed, Purpose::allocation_order, kClientsNode, round};
+  return {seed, Purpose::clients, 0, round};
 }
 
 // Appends so many of the miners, or all (Floyd's method; Bentley and Floyd 1987, doi:10.1145/30401.315746).
@@ -142,12 +140,6 @@ class IndependentDraws final : public SparseDraws {
 };
 
 }  // namespace
-
-std::span<const std::pair<std::string_view, DrawMethod>> enum_names(DrawMethod) {
-  static constexpr std::array kNames{std::pair{std::string_view{"dense"}, DrawMethod::dense},
-                                     std::pair{std::string_view{"sparse"}, DrawMethod::sparse}};
-  return kNames;
-}
 
 std::unique_ptr<SparseDraws> UniformSampling::prepare(const ClientDraw& from) const {
   return std::make_unique<UniformDraws>(from);
