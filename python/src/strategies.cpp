@@ -128,11 +128,10 @@ class PythonReward final : public incentive::RewardRule {
     std::uint64_t unpaid = emission;
     session_.call(from.round, [&](const py::handle session) {
       constexpr double kMoneyPerToken = 1e9;
-      constexpr MinerIndex kNoMiner = ~MinerIndex{0};
       std::vector<double> tokens(from.stake.begin(), from.stake.end());
       for (double& one : tokens) one = one * static_cast<double>(from.stake_unit) / kMoneyPerToken;
       const py::object call = make_call(
-          from.round, KeyedRandom{from.seed, Purpose::behavior, kNoMiner, from.round},
+          from.round, KeyedRandom{from.seed, Purpose::reward_rule, 0, from.round},
           py::dict("work"_a = copy_integers(from.work), "shards"_a = copy(from.shards),
                    "stake"_a = copy_integers(from.stake),
                    "tokens"_a = copy(tokens), "emission"_a = emission, "state"_a = state_array(state_, pay.size())));

@@ -251,7 +251,7 @@ class Dynamics {
                                1;
     std::vector<std::uint64_t> order(size);
     std::iota(order.begin(), order.end(), std::uint64_t{0});
-    KeyedRandom random{study_.rules.seed, Purpose::bootstrap, std::uint64_t{1} << 43};  // no other draw has this key
+    KeyedRandom random{study_.rules.seed, Purpose::switching_order};
     shuffle(std::span{order}, random);
     std::uint64_t low = 0, high = size;  // numbers of members that play the second strategy
     for (int halving = 0; halving < kMixtureHalvings && high - low > 1; ++halving) {

@@ -23,8 +23,6 @@ namespace {
 // In networks with at least this many members of a group, several members deviate in the same run, but at most one in
 // kMembersPerDeviator.
 constexpr std::uint64_t kManyMembers = 2000, kMembersPerDeviator = 1000;
-// Keys of Purpose::bootstrap that no bootstrap uses.
-constexpr std::uint64_t kSeedsNode = std::uint64_t{1} << 41, kMembersNode = std::uint64_t{1} << 42;
 
 std::vector<double> as_numbers(const std::vector<std::uint64_t>& values, std::size_t size) {
   std::vector<double> numbers(values.begin(), values.end());
@@ -141,7 +139,7 @@ PairedRuns::PairedRuns(const experiment::ExperimentConfig& config, Options optio
 
 std::uint64_t PairedRuns::seed_of(std::uint64_t number) const {
   constexpr int kShift = 24;  // Seeds with 40 bits are exact in every JSON reader.
-  return KeyedRandom{options_.seed, Purpose::bootstrap, kSeedsNode + number}.bits() >> kShift;
+  return KeyedRandom{options_.seed, Purpose::game_seeds, number}.bits() >> kShift;
 }
 
 void PairedRuns::forget_settings_except(std::span<const Deviation> deviations) {
@@ -268,7 +266,7 @@ void PairedRuns::run_bundle(const Job& job, experiment::SeedRuns& runs, Bundle& 
     const std::uint64_t count = std::max(deviation->count, bundle.members_each);
     ChosenMembers chosen =
         choose_members(*deviation, count, {own.stake, own.pay, own.profit, property_of_owners(*deviation, job.seed)},
-                       {options_.seed, Purpose::bootstrap, kMembersNode + job.seed, others.size()}, others);
+                       {options_.seed, Purpose::deviating_members, job.seed, others.size()}, others);
     members.push_back(std::move(chosen.members));
     weights.push_back(chosen.weight);
     others.insert(members.back().begin(), members.back().end());

@@ -13,11 +13,8 @@
 namespace stakemine::network {
 namespace {
 
-// Round 0 of a node's random stream is used for its link's latency.
-constexpr std::uint64_t kPathRound = 1;
-
 KeyedRandom path_random(std::uint64_t seed, std::uint32_t node) {
-  return {seed, Purpose::latency, node, kPathRound};
+  return {seed, Purpose::path_latency, node};
 }
 
 }  // namespace

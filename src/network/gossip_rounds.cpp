@@ -10,9 +10,8 @@
 namespace stakemine::network {
 namespace {
 
-// Miners that exchange models hold their data, so no run uses the order of an allocation for anything else.
 KeyedRandom random_of(std::uint64_t seed, std::uint64_t round) {
-  return {seed, Purpose::allocation_order, 0, round};
+  return {seed, Purpose::gossip_groups, 0, round};
 }
 
 // Draws distinct numbers below `places` (Bentley and Floyd 1987, "A sample of brilliance").

@@ -13,12 +13,10 @@ IntermittentAttackers::IntermittentAttackers(std::uint64_t seed, const Populatio
 
 void IntermittentAttackers::draw(RoundState& round) const {
   if (miners_.empty()) return;
-  // Keys of Purpose::behavior that no miner's own draws use.
-  constexpr std::uint64_t kFirstNode = std::uint64_t{1} << 40;
   round.paused_attackers.assign(population_.size(), 0);
   for (const MinerIndex miner : miners_) {
     const adversary::Intermittence& options = *population_.behavior(miner).intermittence();
-    KeyedRandom random{seed_, Purpose::behavior, kFirstNode + miner, round.number};
+    KeyedRandom random{seed_, Purpose::intermittent_attack, miner, round.number};
     const bool is_trusted = options.after_checks == 0 ||
                             (!round.checks_passed.empty() && round.checks_passed[miner] >= options.after_checks);
     if (round.number <= options.after_rounds || !is_trusted || random.uniform() >= options.share)

@@ -63,7 +63,7 @@ std::vector<double> ExternalState::train(std::uint64_t seed, MinerIndex miner, R
   learning::ModelContext context{.buffers = buffers,
                                  .round = round,
                                  .miner = miner,
-                                 .random = KeyedRandom{seed, Purpose::model_initial, miner + 1U, round}};
+                                 .random = KeyedRandom{seed, Purpose::external_model, miner, round}};
   train_model(*model_->in_context(context));
   return buffers;
 }

@@ -19,7 +19,7 @@ add_dependencies(all_module_tests engine_and_parser_tests)
 
 include(${CMAKE_CURRENT_SOURCE_DIR}/link_tests.cmake)
 stakemine_test(NAME source_rules_test
-  SOURCES source_rules_test.cpp source_rules.cpp
+  SOURCES source_rules_test.cpp purpose_rule.cpp source_rules.cpp
   LIBRARIES stakemine::options
   DEFINITIONS STAKEMINE_MODULE_DEPENDENCIES="${STAKEMINE_MODULE_DEPENDENCIES}")
 

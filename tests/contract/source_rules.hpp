@@ -63,6 +63,10 @@ using Violations = std::vector<std::string>;
 /// builds compile several sources of a module as one, in which such names would clash.
 [[nodiscard]] Violations name_violations(const std::vector<SourceFile>& files);
 
+/// Finds a purpose of random draws (core/random.hpp) that several files of the product name, because their draws could
+/// get the same numbers. A stream with the literal seed 0 is a placeholder, and does not count.
+[[nodiscard]] Violations purpose_violations(const std::vector<SourceFile>& files);
+
 /// Reads all sources, scripts and build files below include/, src/, tests/ and tools/, except npm packages. Sorted by
 /// path.
 [[nodiscard]] std::vector<SourceFile> read_sources(const std::filesystem::path& root);

@@ -50,6 +50,10 @@ TEST(SourceTree, HasNoClashingNamesInAModule) {
   EXPECT_THAT(name_violations(read_sources(STAKEMINE_SOURCE_DIR)), IsEmpty());
 }
 
+TEST(SourceTree, NamesEachPurposeInOneFile) {
+  EXPECT_THAT(purpose_violations(read_sources(STAKEMINE_SOURCE_DIR)), IsEmpty());
+}
+
 TEST(SourceTree, KeepsTheDirectionOfIncludesInReport) {
   EXPECT_THAT(report_folder_violations(read_sources(STAKEMINE_SOURCE_DIR)), IsEmpty());
 }
@@ -255,6 +259,20 @@ TEST(GuardRule, RefusesWaysAroundTheThreePlaces) {
   for (const auto* line : {"std::cerr << name;", R"(fmt::format("--set {}: no such element", pointer);)",
                            "std::remove(names.begin(), names.end(), name);", "directory.write(name, content);"})
     EXPECT_EQ(violations("tools/stakemine/a.cpp", line), 0U) << line;
+}
+
+TEST(PurposeRule, RefusesASecondFile) {
+  const std::string draw = "KeyedRandom random{seed, Purpose::speed, miner};\n";
+  const auto beside_owner = [&](const std::string& path, const std::string& text) {
+    return purpose_violations({file("src/stake/a.cpp", draw + draw), file(path, text)});
+  };
+  EXPECT_THAT(beside_owner("src/tasks/b.cpp", draw),
+              ElementsAre("src/tasks/b.cpp:2: src/stake/a.cpp names the purpose speed too; append a new one to the "
+                          "enum Purpose"));
+  EXPECT_THAT(beside_owner("src/tasks/b.cpp", "KeyedRandom unused{0, Purpose::speed};\n"), IsEmpty());
+  EXPECT_THAT(beside_owner("src/tasks/b.cpp", "// as Purpose::speed\n"), IsEmpty());
+  EXPECT_THAT(beside_owner("tests/tasks/b.cpp", draw), IsEmpty());
+  EXPECT_THAT(beside_owner("src/network/slowdown/slowdown_draw.hpp", draw), IsEmpty());
 }
 
 TEST(HabitRule, RefusesTheTimeOfDay) {

@@ -87,7 +87,7 @@ def each_figure_is_its_subjects(study):
 
 def certifying_seeds(study, count):
     """Every certification takes its seeds from the start of this list. Searches take none of them."""
-    purpose, first_node = 64, 2**41 + 1000
+    purpose, first_node = 95, 1000
     return [str(first_bits(study["config"]["seed"], purpose, first_node + number) >> 24) for number in range(count)]
 
 

@@ -11,7 +11,8 @@
 
 namespace stakemine {
 
-/// The use of a stream of draws. The values are part of the results: append new ones, never renumber.
+/// The use of a stream of draws. Each kind of draw has its own purpose, so that no two kinds can get the same numbers.
+/// The values are part of the results: append new ones, never renumber.
 enum class Purpose : std::uint64_t {
   stake = 1,
   speed = 2,
@@ -41,6 +42,38 @@ enum class Purpose : std::uint64_t {
   bootstrap = 64,  // used by studies, not by runs
   stress = 65,
   clients = 66,
+  audit = 67,  ///< the number by which a verification decides about an update
+  checkers = 68,
+  checkers_by_stake = 69,
+  chunk_checkers = 70,  ///< under `dispatch`
+  asynchronous_audit = 71,
+  asynchronous_checkers = 72,
+  outvoted_failure = 73,  ///< whether a miner that was outvoted in some pieces fails
+  tied_updates = 74,
+  allocation_policy = 75,
+  gossip_groups = 76,
+  row_order = 77,  ///< of a table of miners
+  capacity = 78,
+  confirmed_capacity = 79,
+  work_cost = 80,
+  path_latency = 81,
+  jitter = 82,
+  ring_messages = 83,
+  grid_rounding = 84,  ///< of a masked update
+  intermittent_attack = 85,
+  sample_forgery = 86,  ///< shows whether two groups forge alike
+  next_leader = 87,
+  leader_check = 88,
+  own_rows = 89,  ///< on which a validator tests an update
+  match_noise = 90,
+  contribution_rows = 91,
+  reward_rule = 92,
+  external_model = 93,
+  test_holders = 94,
+  game_seeds = 95,
+  deviating_members = 96,
+  switching_order = 97,  ///< in which members of a game take another strategy
+  typical_value = 98,  ///< of a distribution, for the reliefs of `scale`
 };
 
 /// One stream of draws. Copyable; not thread-safe (create one for each use, which costs nothing). About 3 ns per draw.

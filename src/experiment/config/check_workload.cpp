@@ -25,7 +25,7 @@ void check_reward(const ExperimentConfig& config, const incentive::RewardRule& r
     throw_impossible(config, place, "the task has no updates; choose a learning task");
   const bool evaluates =
       rule.measure() != nullptr && rule.measure()->method != incentive::ContributionMethod::gradient_similarity;
-  if (evaluates && workload.held_out(0, KeyedRandom{config.seed, Purpose::held_out}) == nullptr)
+  if (evaluates && workload.held_out(0, KeyedRandom{0, Purpose::held_out}) == nullptr)
     throw_impossible(config, place,
                      "the task has no test rows; add some, or choose the method \"gradient_similarity\"");
 }
@@ -70,7 +70,7 @@ bool merges_updates(const protocol::ProtocolConfig& protocol) {
 // A validator that tests own data needs the rows of each update, and test rows to compare them with.
 void check_own_rows(const ExperimentConfig& config, std::size_t group, const protocol::Workload& workload) {
   const std::string place = fmt::format("/validators/{}/behavior/own_data:", group);
-  if (workload.held_out(0, KeyedRandom{config.seed, Purpose::held_out}) == nullptr)
+  if (workload.held_out(0, KeyedRandom{0, Purpose::held_out}) == nullptr)
     throw_impossible(config, place, "the task has no test rows; choose a learning task that has some, or remove it");
   if (workload.shards_of_miners().empty() && (merges_updates(config.protocol) || config.protocol.is_asynchronous()))
     throw_impossible(
@@ -91,7 +91,7 @@ void check_workload(const ExperimentConfig& config, const incentive::RewardRule&
 protocol::ValidatorPopulation choose_evaluations(const ExperimentConfig& config, const protocol::Workload& workload,
                                                  protocol::ValidatorPopulation validators) {
   using Method = protocol::EvaluationMethod;
-  const bool has_test_rows = workload.held_out(0, KeyedRandom{config.seed, Purpose::held_out}) != nullptr;
+  const bool has_test_rows = workload.held_out(0, KeyedRandom{0, Purpose::held_out}) != nullptr;
   const bool has_updates = workload.update_size() > 0 && workload.merger() == nullptr;
   for (std::size_t index = 0; index < config.validators.size(); ++index) {
     Method& method = validators.groups[index].evaluation;

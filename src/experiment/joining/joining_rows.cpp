@@ -49,7 +49,7 @@ learning::Partition with_test_holders(const learning::Dataset& data, learning::P
     test_rows[class_of(data.train_count + row)].push_back(row);
   partition.names.resize(partition.held.size());
   partition.test_holders.assign(data.rows() - data.train_count, learning::Partition::kNobody);
-  KeyedRandom random{seed, Purpose::test_split, 0, 1};  // The split itself has round 0.
+  KeyedRandom random{seed, Purpose::test_holders};
   for (std::size_t label = 0; label < classes; ++label) {
     std::vector<std::uint32_t>& rows = test_rows[label];
     if (holders[label].empty()) continue;

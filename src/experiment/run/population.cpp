@@ -152,18 +152,17 @@ class CapacityDraws {
   }
 
   void draw_group(const MinerGroup& group, const Owners& owners) {
-    constexpr std::uint64_t kCapacityStream = 1, kConfirmedStream = 2;  // of the purpose "stake"
     const config::Quantity capacity = group.capacity.get().value_or(1);
-    if (has_capacity_) draw_shared(population_.capacity, capacity, owners, kCapacityStream);
+    if (has_capacity_) draw_shared(population_.capacity, capacity, owners, Purpose::capacity);
     if (!has_confirmed_) return;
     draw_shared(population_.confirmed, group.confirmed.get().value_or(capacity), owners,
-                group.confirmed.get() ? kConfirmedStream : kCapacityStream);
+                group.confirmed.get() ? Purpose::confirmed_capacity : Purpose::capacity);
   }
 
  private:
   void draw_shared(std::vector<double>& column, const config::Quantity& quantity, const Owners& owners,
-                   std::uint64_t stream) const {
-    draw(column, quantity, owners, {seed_, Purpose::stake, stream});
+                   Purpose purpose) const {
+    draw(column, quantity, owners, {seed_, purpose});
     share_among_identities(column, owners);
   }
 
@@ -409,8 +408,7 @@ protocol::Population build_population(const ExperimentConfig& config, const netw
     draw_hardware(population.speed_flops, group.speed, owners, {config.seed, Purpose::speed});
     refuse_missing_hardware(config, group, owners, population);
     capacity_draws.draw_group(group, owners);
-    // Behaviours draw from round 1 on.
-    if (has_costs) draw(population.work_cost, group.work_cost, owners, {config.seed, Purpose::behavior});
+    if (has_costs) draw(population.work_cost, group.work_cost, owners, {config.seed, Purpose::work_cost});
     share_among_identities(stakes, owners);
     auto behavior = behaviors.of(group.behavior);
     auto host = host_of(config, group, *behavior);

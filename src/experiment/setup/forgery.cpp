@@ -30,7 +30,7 @@ std::vector<double> changes_of_data(const adversary::Behavior& behavior) {
 // Colluders that pool their own updates see other ones in each group.
 std::vector<double> forge_sample(const adversary::Behavior& behavior, std::uint64_t group, MinerIndex miner) {
   KeyedRandom random{behavior.knowledge() == adversary::Knowledge::colluders_updates ? group + 1 : 0,
-                     Purpose::behavior};
+                     Purpose::sample_forgery};
   std::vector<double> seen(kSampleUpdates * kSampleNumbers), update(kSampleNumbers, 1);
   std::ranges::generate(seen, [&random] { return random.uniform(); });
   const std::vector<double> weights(kSampleUpdates, 1), last_aggregate(kSampleNumbers, -1);

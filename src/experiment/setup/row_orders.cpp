@@ -16,7 +16,7 @@ void RowOrders::bring_stake_forward() {
     if (count == 0 || !group.stake || (group.stake->is_constant() && !counts(group.stake->constant()))) continue;
     if (!group.rows.first_place || group.stake->length() < group.rows.total) return;
     const auto stakes = group.stake->make();
-    KeyedRandom unused{config_.seed, Purpose::stake};
+    KeyedRandom unused{0, Purpose::stake};
     const std::span<std::uint32_t> rest = order(group.rows).subspan(*group.rows.first_place + group.first_member);
     std::size_t position = 0;
     while (position < rest.size() && !counts(stakes->sample(rest[position], unused))) ++position;
@@ -33,13 +33,12 @@ std::span<const std::uint32_t> RowOrders::rows(const TakenRows& taken, std::uint
 }
 
 std::span<std::uint32_t> RowOrders::order(const TakenRows& taken) {
-  constexpr std::uint64_t kRowOrderNode = std::uint64_t{1} << 40;  // no owner's own draws use such keys
   const std::uint64_t total = taken.total;
   std::vector<std::uint32_t>& drawn = orders_[{total, taken.ordered_rows}];
   if (drawn.empty() && total > 0) {
     drawn.resize(total);
     std::iota(drawn.begin(), drawn.end(), 0U);
-    KeyedRandom random{config_.seed, Purpose::stake, kRowOrderNode + total};
+    KeyedRandom random{config_.seed, Purpose::row_order, total};
     shuffle(std::span{drawn}.subspan(taken.ordered_rows), random);
   }
   return drawn;

@@ -9,10 +9,9 @@
 namespace stakemine::protocol {
 
 std::optional<MinerIndex> CheckerQueues::draw_checker(const WorkPiece& piece, const CheckerPool& pool) {
-  constexpr std::uint64_t kQueuesNode = std::uint64_t{1} << 35U;  // No miner's own draws use this key.
   constexpr int kQuickAttempts = 16;
   ++draws_;
-  KeyedRandom random{seed_, Purpose::allocation_order, kQueuesNode, draws_};
+  KeyedRandom random{seed_, Purpose::asynchronous_checkers, 0, draws_};
   const auto is_eligible = [&](MinerIndex miner) {
     return std::ranges::count(piece.asked, miner) == 0 && pool.may_check(miner);
   };

@@ -75,11 +75,10 @@ const WorkPiece* OwedWork::of(MinerIndex miner) const {
 }
 
 WorkPiece OwedWork::take_from(MinerIndex miner, ShardRange shards, std::uint64_t tag) {
-  constexpr std::uint64_t kPiecesNode = std::uint64_t{1} << 39U;  // No miner's own draws use this key.
   if (auto given = given_.extract(miner)) return std::move(given.mapped());
   if (!is_used()) return {.shards = shards};
   // Draw the number by which the verification will decide about the new piece.
-  KeyedRandom random{parts_.setup.seed, Purpose::allocation_order, kPiecesNode, tag};
+  KeyedRandom random{parts_.setup.seed, Purpose::asynchronous_audit, 0, tag};
   return {.shards = shards, .draw = random.uniform(), .asked = {miner}};
 }
 

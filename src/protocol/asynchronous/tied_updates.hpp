@@ -20,7 +20,6 @@ namespace stakemine::protocol {
 
 /// Moves the last update to a random position among those that arrived with it. Timers of that time stay before them.
 inline void draw_place_of_last(std::deque<engine::Message>& inbox, std::uint64_t seed) {
-  constexpr std::uint64_t kTiesNode = std::uint64_t{1} << 38U;  // No miner's own draws use this key.
   engine::Message& last = inbox.back();
   // Find the tied updates at the end of the inbox.
   const auto precedes_ties = [&](const engine::Message& message) {
@@ -30,7 +29,7 @@ inline void draw_place_of_last(std::deque<engine::Message>& inbox, std::uint64_t
   const auto first_tied = std::ranges::partition_point(inbox, precedes_ties);
   const auto tied = static_cast<std::uint64_t>(inbox.end() - first_tied);
   const auto tag = last.body.as<std::uint64_t>();
-  KeyedRandom random{seed, Purpose::allocation_order, kTiesNode, tag};
+  KeyedRandom random{seed, Purpose::tied_updates, 0, tag};
   const auto position = static_cast<std::ptrdiff_t>(random.below(tied));
   std::swap(last, first_tied[position]);
 }

@@ -56,9 +56,7 @@ double VoteTally::share_of(MinerIndex miner) const {
 bool VoteTally::fails(MinerIndex miner) const {
   const double outvoted_share = share_of(miner);
   if (outvoted_share == 0) return false;
-  // This draw shares its Purpose with others. The offset keeps its key apart from the keys that are miners' indices.
-  constexpr std::uint64_t kKeyOffset = std::uint64_t{1} << 36U;
-  KeyedRandom random{seed_, Purpose::allocation_order, kKeyOffset + miner, round_};
+  KeyedRandom random{seed_, Purpose::outvoted_failure, miner, round_};
   return random.uniform() < outvoted_share;
 }
 

@@ -19,8 +19,6 @@
 namespace stakemine::protocol {
 namespace {
 
-constexpr std::uint64_t kStreamOfPolicy = 1;  // Stream 0 of this purpose is the apportionment's.
-
 // Returns what a policy may know of an assignment. The coordinator learns how long a miner has computed only from its
 // update.
 stake::PastAssignment as_coordinator_sees(const AssignmentRecord& record) {
@@ -40,7 +38,7 @@ Scheduler::Scheduler(const Setup& setup)
     : setup_(setup),
       policy_(setup.policy ? setup.policy.make() : nullptr),
       chunk_policy_(dynamic_cast<stake::ChunkPolicy*>(policy_.get())),
-      random_(setup.seed, Purpose::allocation_order),
+      random_(setup.seed, Purpose::allocation_policy),
       tokens_(setup.population->size()),
       present_(tokens_.size()),
       weights_(tokens_.size()) {
@@ -72,7 +70,7 @@ stake::AllocationRound Scheduler::known(std::span<const stake::PastAssignment> e
 
 void Scheduler::weigh(const Occasion& occasion, std::span<std::uint64_t> weights) {
   round_ = occasion.round;
-  random_ = {setup_.seed, Purpose::allocation_order, kStreamOfPolicy, occasion.draw};
+  random_ = {setup_.seed, Purpose::allocation_policy, 0, occasion.draw};
   reputation_ = occasion.reputation;
   std::ranges::copy(weights, weights_.begin());
   const double units_of_token = std::pow(10.0, setup_.population->stake.decimals);

@@ -130,7 +130,7 @@ MaskedSum add_masked_updates(RunParts& parts, RoundState& round, std::uint64_t n
   const auto add_update = [&](std::size_t update, std::span<const double> values, std::span<std::uint64_t> sum) {
     const MinerIndex miner = round.plan.miner[update];
     const bool follows_rules = is_honest(miner);
-    KeyedRandom rounding{parts.setup.seed, Purpose::aggregation_ring, miner + 1U, round.number};  // for the grid
+    KeyedRandom rounding{parts.setup.seed, Purpose::grid_rounding, miner, round.number};
     std::optional<KeyedRandom> noise_draws;
     if (deviation > 0 && follows_rules) noise_draws = shared_noise->of_miner(miner);
     for (std::size_t i = 0; i < values.size(); ++i) {

@@ -31,7 +31,7 @@ class RingWalk {
     // Draw the number of the attempt's first message. A message's number determines its faults, and the offset keeps
     // these numbers apart from those of requests.
     constexpr std::uint64_t kOffset = std::uint64_t{1} << 61;
-    KeyedRandom random{setup_.seed, Purpose::message_fault, kOffset + start.attempt, start.round};
+    KeyedRandom random{setup_.seed, Purpose::ring_messages, start.attempt, start.round};
     first_message_ = kOffset + random.below(kOffset);
 
     // List the members' links in the order of the ring.

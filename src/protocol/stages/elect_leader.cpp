@@ -112,7 +112,7 @@ std::uint32_t ElectLeader::next_other(Round round) {
   std::vector<std::uint32_t> validators(untried_.size());
   std::iota(validators.begin(), validators.end(), 0U);
   // Put `attempts_left_` into the random key, so that each attempt of the round gets a new draw.
-  KeyedRandom random{parts_.tie_seed(RunParts::Tie::turn, round), Purpose::ties, attempts_left_, round};
+  KeyedRandom random{parts_.setup.seed, Purpose::next_leader, attempts_left_, round};
   const StakeLottery lottery{validators, untried_};
   return lottery.draw(/*excluded=*/{}, random).value_or(candidate_);
 }

@@ -107,10 +107,10 @@ double Matches::gain_on_own_rows(std::uint32_t validator, Round round, const Epo
   const auto* const model = as_model_workload(parts_.workload);
   if (model == nullptr) return kNoGain;
 
-  // Give each pair of validator and miner its own random key. Keys below 2^32 belong to the validators' test rows.
+  // Give each pair of validator and miner its own random key.
   constexpr int kValidatorBits = 32;
-  const std::uint64_t key = validator + ((std::uint64_t{update.miner} + 1) << kValidatorBits);
-  const KeyedRandom random{parts_.setup.seed, Purpose::held_out, key, round};
+  const std::uint64_t key = validator + (std::uint64_t{update.miner} << kValidatorBits);
+  const KeyedRandom random{parts_.setup.seed, Purpose::own_rows, key, round};
   const std::uint64_t row_count = parts_.setup.validators->group_of(validator).rows;
   auto rows = model->own_rows(shards_[update.miner], row_count, random);
   if (rows == nullptr) return kNoGain;
@@ -133,7 +133,7 @@ void Matches::play(std::uint32_t validator, Round round, std::span<const std::ui
       own_gains.push_back(update == nullptr ? kNoGain : gain_on_own_rows(validator, round, *update));
   }
 
-  KeyedRandom random{parts_.setup.seed, Purpose::rating, validator, round};
+  KeyedRandom random{parts_.setup.seed, Purpose::match_noise, validator, round};
   add_noise_to_gains(gains, group.noise, random);
   add_noise_to_gains(own_gains, group.noise, random);
   group.rater->learn({.miners = miners, .gains = gains, .own_gains = own_gains}, skills_[validator]);

@@ -77,8 +77,8 @@ void MeasureContributions::measure_contribution(RoundState& round) {
   const std::vector<std::uint32_t> accepted = accepted_updates(round);
   if (accepted.empty() || round.aggregate.result.empty()) return;
   const Matrix rows = rows_of(round.rated_updates(), accepted);
-  const auto held_out =
-      parts_.workload.held_out(kHeldOutRows, KeyedRandom{parts_.setup.seed, Purpose::contribution, 0, round.number});
+  const KeyedRandom random{parts_.setup.seed, Purpose::contribution_rows, 0, round.number};
+  const auto held_out = parts_.workload.held_out(kHeldOutRows, random);
   // The updates of a coalition are combined by the weighted mean, because most aggregation rules need more than one or
   // two.
   const incentive::CoalitionValue worth = [&](std::span<const std::uint32_t> coalition) {

@@ -192,9 +192,8 @@ void ProposeAggregate::draw_check(const RoundState& round, Delivery& delivery) c
   const auto updates = static_cast<double>(round.plan.size());
   if (updates == 0 || !is_honest(validator) || stakes_[validator] == 0) return;
 
-  // Draw whether the validator checks. The offset keeps its random key apart from those that sample miners for ratings.
-  constexpr std::uint64_t kKeyOffset = std::uint64_t{1} << 40;
-  KeyedRandom random{parts_.setup.seed, Purpose::rating_sample, kKeyOffset + validator, round.number};
+  // Draw whether the validator checks.
+  KeyedRandom random{parts_.setup.seed, Purpose::leader_check, validator, round.number};
   const double check_probability = leadership_.options.check;
   if (random.uniform() >= check_probability) return;
 

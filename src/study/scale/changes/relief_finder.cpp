@@ -39,7 +39,7 @@ double median_of_draws(const config::Quantity& quantity, const config::ByStake::
   const std::uint64_t draws = std::min(length, kDraws);
   std::vector<double> sample;
   for (std::uint64_t draw = 0; draw < draws; ++draw) {
-    KeyedRandom random{kSeed, Purpose::bootstrap, draw};
+    KeyedRandom random{kSeed, Purpose::typical_value, draw};
     const std::uint64_t index = draw * length / draws;  // The draws are spread evenly over a list.
     double drawn = distribution->sample(index, random);
     if (by_stake != nullptr) drawn = config::ByStake{*by_stake}.sample_at(drawn, random);
