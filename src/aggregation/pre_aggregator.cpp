@@ -36,6 +36,7 @@ PreparedRows finite_rows(const Aggregator::Checked& updates) {
   out.random = updates.random;
   out.hostile = updates.hostile;
   out.ratings = updates.ratings;
+  out.tie_seed = updates.tie_seed;
   return out;
 }
 

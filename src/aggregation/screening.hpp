@@ -23,7 +23,7 @@ struct Screening {
   [[nodiscard]] Aggregator::Checked checked(const Updates& updates) const {
     return {updates.rows,    weights,           live,           rejected,       total_weight,        hostile_weight,
             updates.senders, updates.round,     updates.random, updates.runner, updates.diagnostics, updates.hostile,
-            updates.ratings, updates.parameters};
+            updates.ratings, updates.parameters, updates.tie_seed};
   }
 };
 

@@ -44,7 +44,12 @@ aggregation::Updates RoundAggregator::updates_of(const RoundState& round, const 
           .random = KeyedRandom{setup_.seed, Purpose::bucketing, 0, round.number},
           .runner = runner,
           .ratings = ratings_,
-          .parameters = model.first(std::min(model.size(), setup_.workload->update_size()))};
+          .parameters = model.first(std::min(model.size(), setup_.workload->update_size())),
+          .tie_seed = tie_seed(round.number)};
+}
+
+std::uint64_t RoundAggregator::tie_seed(Round round) const {
+  return std::max<std::uint64_t>(1, KeyedRandom{setup_.seed, Purpose::rating_ties, 0, round}.bits());
 }
 
 void RoundAggregator::weigh_by_report(WorkPlan& plan, std::size_t update) const {

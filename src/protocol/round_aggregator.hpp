@@ -66,6 +66,8 @@ class RoundAggregator {
   void restore(const aggregation::Memory& earlier) { memory_ = earlier; }
   /// [miners] their incentives in the last finished epoch, which rate_miners writes. Empty unless the rule uses them.
   [[nodiscard]] std::span<double> ratings() { return ratings_; }
+  /// The seed that orders miners with equal ratings in this round (core/tie_rank.hpp); never 0.
+  [[nodiscard]] std::uint64_t tie_seed(Round round) const;
   /// [miners] number of rounds in which each one's update was selected by its rating. Empty like ratings().
   [[nodiscard]] const std::vector<std::uint64_t>& selected() const { return selected_; }
   void serialize(Archive& archive) {

@@ -46,6 +46,7 @@ struct Updates {
   Diagnostics diagnostics = Diagnostics::nothing;
   std::span<const double> ratings{};  ///< by sender: how well validators rate it, ≥ 0; senders beyond its end have 0
   std::span<const double> parameters{};  ///< of the model that the result will change; empty if there is none
+  std::uint64_t tie_seed = 0;  ///< draws the order of senders with equal ratings; with 0, the lower sender is first
 };
 
 /// Output of a rule.
@@ -130,6 +131,7 @@ class Aggregator {
     HostileWeight hostile{};                         ///< as in Updates
     std::span<const double> ratings{};               ///< as in Updates
     std::span<const double> parameters{};            ///< as in Updates
+    std::uint64_t tie_seed = 0;                      ///< as in Updates
   };
 
  private:

@@ -27,6 +27,7 @@ struct PreparedRows {
   HostileWeight hostile{};                             ///< as in Updates
   std::span<const double> ratings{};                   ///< as in Updates
   std::optional<std::vector<std::size_t>> selected{};  ///< as in Aggregate
+  std::uint64_t tie_seed = 0;                          ///< as in Updates
 };
 
 /// A step before the rule. Immutable; thread-safe. Rows of weight zero do not influence the other rows.

@@ -74,8 +74,8 @@ class AdaptiveNormClipping final : public PreAggregator {
   [[nodiscard]] std::string do_apply(PreparedRows& rows) const override;
 };
 
-/// Keeps the `count` rows whose senders have the largest positive ratings; of equal ratings the lower sender comes
-/// first. Keeps all rows if nobody has a positive rating, and refuses if only senders without a row have one. A hostile
+/// Keeps the `count` rows whose senders have the largest positive ratings; Updates::tie_seed decides between equal
+/// ones. Keeps all rows if nobody has a positive rating, and refuses if only senders without a row have one. A hostile
 /// share then applies to the weight that is kept. Lidin et al. 2025, "Incentivizing permissionless distributed learning
 /// of LLMs" (Gauntlet).
 class BestRated final : public PreAggregator {

@@ -74,6 +74,7 @@ enum class Purpose : std::uint64_t {
   deviating_members = 96,
   switching_order = 97,  ///< in which members of a game take another strategy
   typical_value = 98,  ///< of a distribution, for the reliefs of `scale`
+  rating_ties = 99,
 };
 
 /// One stream of draws. Copyable; not thread-safe (create one for each use, which costs nothing). About 3 ns per draw.

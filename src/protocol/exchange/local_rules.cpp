@@ -51,6 +51,7 @@ aggregation::Aggregate LocalRules::apply(std::uint32_t node, aggregation::Update
   part.runner = all_.runner;
   part.diagnostics = all_.diagnostics;
   part.ratings = all_.ratings;
+  part.tie_seed = all_.tie_seed;
 
   NodeMemory& state = nodes_[node];
   if (!rule_.has_memory()) {

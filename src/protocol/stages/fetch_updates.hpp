@@ -30,7 +30,7 @@ class FetchUpdates final : public RoundStage {
 
  private:
   /// The miners whose updates are fetched, ascending.
-  [[nodiscard]] std::vector<MinerIndex> wanted_senders(const WorkPlan& plan) const;
+  [[nodiscard]] std::vector<MinerIndex> wanted_senders(const RoundState& round) const;
 
   static constexpr std::uint64_t kNoBytes[] = {0};
   RunParts& parts_;
