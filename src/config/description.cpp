@@ -103,7 +103,6 @@ void ObjectDescription::read(void* object, const Value& value, Reader& reader) c
   }
   if (member_known) refuse_unknown(source, reader, member, legal_keys(member));
   if (reader.error_count() != errors_before) return;
-  if (set_dependent_defaults_ != nullptr) set_dependent_defaults_(object, source);
   check(object, source, reader);
 }
 

@@ -18,7 +18,7 @@ using config::ReportError;
 constexpr double kMostCopies = 128;
 constexpr std::string_view kCheckersText =
     "How the miners that compute copies are drawn. identity: all with the same probability, so several identities get "
-    "more of this work than one. stake: in proportion to stake, which is the default with \"pieces\".";
+    "more of this work than one. stake: in proportion to stake. Default: stake with \"pieces\", otherwise identity.";
 
 // Accepts a value if at least `needed` copies have it; otherwise requests another copy.
 Verdict agreed(std::span<const UpdateCopy> copies, std::size_t needed) {

@@ -31,7 +31,9 @@ class Remedies(StudyCase):
         self.assertAlmostEqual(float(shown.split()[0]), advice[0]["mean_round_s_after"], delta=0.06)
 
     def test_the_work_of_a_dead_miner_is_shared(self) -> None:
-        advice = self.advice({"faults": {"churn": [{"type": "window", "groups": ["whale"]}]}, "protocol": {"deadline": 13}})
+        advice = self.advice(
+            {"faults": {"churn": [{"type": "window", "groups": ["whale"]}]}, "protocol": {"deadline": 13}}
+        )
         self.assertFalse(any("/faults/churn" in option["set"] for option in advice))
         self.assertLess(advice[0]["lost_share"], 0.05, "a quorum is faster, but leaves a fifth of the work lost")
         guided = next(option for option in advice if option["set"].get(QUEUE) == "guided" and option["lost_share"] == 0)
@@ -40,7 +42,7 @@ class Remedies(StudyCase):
 
     def test_checks_of_a_large_miner_are_cut_into_pieces(self) -> None:
         advice = self.advice({"protocol": {"verification": "majority"}})
-        wanted = {"/protocol/pieces": True, "/protocol/verification/checkers": "stake"}
+        wanted = {"/protocol/pieces": True}
         [pieces] = [option for option in advice if option["set"] == wanted]
         self.assertGreater(pieces["round_s_before"], 10 + 40)
         self.assertLess(pieces["round_s_after"], 31)
@@ -53,7 +55,10 @@ class Remedies(StudyCase):
 
     def test_machines_without_a_price_are_not_free(self) -> None:
         narrow = {"task": TASK | {"result_size": "50 MB"}, "network": {"hub": {"bandwidth": "100 Mbit/s"}}}
-        for priced, unpriced, field in (("server", "aggregator", "/exchange/bandwidth"), ("aggregator", "server", "/network/hub/servers")):
+        for priced, unpriced, field in (
+            ("server", "aggregator", "/exchange/bandwidth"),
+            ("aggregator", "server", "/network/hub/servers"),
+        ):
             for option in self.advice(narrow | {"prices": {f"{priced}_hour": 6}}):
                 self.assertEqual("lacks_price" in option, field in option["set"], option)
             self.assertIn(f"set `/prices/{unpriced}_hour`", self.printed)

@@ -147,7 +147,6 @@ class ObjectDescription {
   Inline inline_;
   std::shared_ptr<const void> defaults_;
   std::vector<std::unique_ptr<Check>> checks_;
-  void (*set_dependent_defaults_)(void* object, const Value& given) = nullptr;
 };
 
 /// A field of type M. It knows its place in the struct and not the struct's type, so that all fields of a type share
@@ -242,13 +241,6 @@ class Description final : public ObjectDescription {
                      Codec<M>::read_with_layout(*static_cast<M*>(choice), value, reader, ChoiceLayout::inlined);
                    },
                .chosen_member = [](const void* choice) { return Codec<M>::chosen(*static_cast<const M*>(choice)); }};
-    return std::move(*this);
-  }
-
-  /// `kSet(object, given)` sets the defaults that depend on other fields, after a section was read without errors.
-  template <void (*kSet)(T& object, const Value& given)>
-  Description&& dependent_defaults() && {
-    set_dependent_defaults_ = [](void* object, const Value& given) { kSet(*static_cast<T*>(object), given); };
     return std::move(*this);
   }
 

@@ -138,7 +138,7 @@ void check_copies(const protocol::ProtocolConfig& protocol, std::uint64_t miners
   };
   check("replication", protocol.replication.copies);
   if (!protocol.verification) return;
-  if (const auto rule = protocol.verification.make(); rule->checkers() != protocol::Checkers::stake)
+  if (const auto rule = protocol.verification.make(); protocol.checkers_of(*rule) != protocol::Checkers::stake)
     check("verification", rule->maximum_copies());
 }
 

@@ -15,7 +15,6 @@
 #include "experiment/config/check_tree.hpp"
 #include "experiment/config/conflict_advice.hpp"
 #include "experiment/config/conflicts.hpp"
-#include "experiment/config/dependent_edits.hpp"
 #include "experiment/config/indexed_edits.hpp"
 #include "experiment/config/joined_files.hpp"
 #include "experiment/config/listed_values.hpp"
@@ -444,8 +443,7 @@ ExperimentConfig edit_config(const ExperimentConfig& config, const std::vector<c
       if (std::ranges::none_of(edits, changes_it) && section->swap_values(&rest, &edited))
         reader.already_read.push_back(section->name());
     }
-    config::read_document_again(&rest, with_dependent_edits(config, edits), ExperimentConfig::description(), &edited,
-                                reader);
+    config::read_document_again(&rest, edits, ExperimentConfig::description(), &edited, reader);
     if (reader.error_count() == 0 && !edited.aggregation.weighting && !edited.exchange.is_gossip() &&
         edited.task.make()->miners_hold_data())
       edited.aggregation.weighting = assumed;

@@ -126,7 +126,7 @@ void warn_of_few_clients(const ExperimentConfig& config, Warnings& warnings) {
                     rules.replication.copies, drawn));
   if (!rules.verification) return;
   if (const auto rule = rules.verification.make();
-      rule->checkers() != protocol::Checkers::stake && rule->maximum_copies() > drawn)
+      rules.checkers_of(*rule) != protocol::Checkers::stake && rule->maximum_copies() > drawn)
     add_warning(
         warnings, "few_clients",
         fmt::format("/protocol/verification/copies is {}, but clients_per_round is {}, and only a round's miners "

@@ -116,7 +116,7 @@ std::string settings_for_pieces(const ExperimentConfig& config) {
   if (copies > config.miner_count()) return {};
   std::vector<std::string_view> settings;
   if (!rules.pieces) settings.emplace_back("/protocol/pieces");
-  if (copies > 1 && rule->checkers() != protocol::Checkers::stake) {
+  if (copies > 1 && rules.checkers_of(*rule) != protocol::Checkers::stake) {
     if (!rules.verification.info().is_built_in) return {};
     settings.emplace_back("/protocol/verification/checkers");
   }
