@@ -2,6 +2,7 @@
 #include "stakemine/protocol/redundancy.hpp"
 
 #include "core/tie_rank.hpp"
+#include "protocol/append_update.hpp"
 #include "stake/capped_stakes.hpp"
 
 #include <algorithm>
@@ -69,21 +70,23 @@ void reassign(std::vector<LostWork> lost, std::span<const MinerIndex> available,
               std::uint64_t tie_seed) {
   const stake::CappedStakes stakes{assigner.weighting(), assigner.stakes()};
   const ByStake larger_stake_first{stakes.all(), tie_seed};
-  std::ranges::sort(lost, larger_stake_first, &LostWork::miner);
-  if (lost.size() > available.size()) lost.resize(available.size());
+  std::ranges::stable_sort(lost, larger_stake_first, &LostWork::miner);
   std::vector<MinerIndex> by_stake(available.begin(), available.end());
   std::ranges::sort(by_stake, larger_stake_first);
   FreePositions free{by_stake.size()};
+  std::size_t taken = 0;
   for (LostWork& work : lost) {
+    if (taken == by_stake.size()) {  // Each miner has got a range, so all are free again.
+      free = FreePositions{by_stake.size()};
+      taken = 0;
+    }
+    ++taken;
     const auto next = std::ranges::upper_bound(by_stake, work.miner, larger_stake_first);
     work.miner = by_stake[free.take(static_cast<std::size_t>(next - by_stake.begin()) % by_stake.size())];
   }
-  std::ranges::sort(lost, {}, &LostWork::miner);
+  std::ranges::stable_sort(lost, {}, &LostWork::miner);
   assignments.restart(plan.size());
-  for (const LostWork& work : lost) {
-    plan.add(work.miner, work.shards, assigner.weight_of(work.miner, work.shards));
-    assignments.add(work.miner, workload.assignment_bytes(work.shards));
-  }
+  for (const LostWork& work : lost) append_update(work, ModelCopies::one, workload, assigner, plan, assignments);
 }
 
 }  // namespace stakemine::protocol

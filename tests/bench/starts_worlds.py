@@ -14,19 +14,43 @@ from decisions_configs import changed, nodes_of, resized
 from decisions_simulator import total
 
 # Each kind of world draws a second trait. "batch" is the task `timing` with strong scaling and without shards.
-KINDS = {"plain": "- - mixed regions", "lognormal": "- mixed crashes regions", "listed": "- - mixed crashes",
-         "weak": "- stragglers crashes regions", "batch": "mixed stragglers crashes regions",
-         "sharded": "- mixed stragglers crashes regions", "stakes": "- - - regions", "ranks": "- - stragglers regions",
-         "rare": "- - mixed", "cheats": "- - mixed"}
-EXCHANGES = {"hub": None, "all_reduce": "all_reduce", "all_to_all": {"type": "all_reduce", "all_to_all": True},
-             "all_gather": "all_gather", "gather_ring": {"type": "all_gather", "ring": True}}
+KINDS = {
+    "plain": "- - mixed regions",
+    "lognormal": "- mixed crashes regions",
+    "listed": "- - mixed crashes",
+    "weak": "- stragglers crashes regions",
+    "batch": "mixed stragglers crashes regions",
+    "sharded": "- mixed stragglers crashes regions",
+    "stakes": "- - - regions",
+    "ranks": "- - stragglers regions",
+    "rare": "- - mixed",
+    "cheats": "- - mixed",
+}
+EXCHANGES = {
+    "hub": None,
+    "all_reduce": "all_reduce",
+    "all_to_all": {"type": "all_reduce", "all_to_all": True},
+    "all_gather": "all_gather",
+    "gather_ring": {"type": "all_gather", "ring": True},
+}
 # The first value is the default. A deadline is a multiple of a calm round, and shards are counted for each node.
-CHOICES = {"rule": ["systematic", "dhondt", "dhondt", "largest_remainder", "webster", "adams"],
-           "weighting": ["stake", "stake", "nominal_speed", "nominal_speed", "equal", "measured_speed"],
-           "queue": [None, None, "by_stake", "shared", "guided"], "chunk": [1, 1, 2, 4, 8, 16], "factor": [3, 3, 1, 2],
-           "prefetch": [0, 0, 1, 3], "backups": [0, 0, 1, 4], "steal": [True, True, False], "heartbeat": [False, True],
-           "accumulate": [False, False, True], "exchange": ["hub", *EXCHANGES], "shards": [None, 4, 20],
-           "deadline": [None, None, None, 0.2, 0.7, 1.5, 3, 30], "reassign": [0, 2, 6], "pieces": [False, False, True]}
+CHOICES = {
+    "rule": ["systematic", "dhondt", "dhondt", "largest_remainder", "webster", "adams"],
+    "weighting": ["stake", "stake", "nominal_speed", "nominal_speed", "equal", "measured_speed"],
+    "queue": [None, None, "by_stake", "shared", "guided"],
+    "chunk": [1, 1, 2, 4, 8, 16],
+    "factor": [3, 3, 1, 2],
+    "prefetch": [0, 0, 1, 3],
+    "backups": [0, 0, 1, 4],
+    "steal": [True, True, False],
+    "heartbeat": [False, True],
+    "accumulate": [False, False, True],
+    "exchange": ["hub", *EXCHANGES],
+    "shards": [None, 4, 20],
+    "deadline": [None, None, None, 0.2, 0.7, 1.5, 3, 30],
+    "reassign": [0, 2, 6],
+    "pieces": [False, False, True],
+}
 DEFAULTS = {key: values[0] for key, values in CHOICES.items()}
 
 
@@ -34,11 +58,18 @@ def draw_world(kind, pick):
     """Returns traits, a config without settings, and sizes."""
     traits = [trait for trait in (kind, pick(KINDS[kind].split())) if trait != "-"]
     sizes = pick([[4, 12, 36], [8, 16, 32], [6, 24], [16, 64]] if kind != "cheats" else [[12, 24], [12, 36]])
-    task = {"type": "synthetic", "shards": pick([100, 160, 240]), "shard_time": pick([2, 10]),
-            "shard_size": pick(["1 kB", "200 kB"]), "result_size": pick(["10 kB", "10 kB", "1 MB", "10 MB"])}
+    task = {
+        "type": "synthetic",
+        "shards": pick([100, 160, 240]),
+        "shard_time": pick([2, 10]),
+        "shard_size": pick(["1 kB", "200 kB"]),
+        "result_size": pick(["10 kB", "10 kB", "1 MB", "10 MB"]),
+    }
     miners = [{"count": 12}]
-    network = {"hub": {"bandwidth": pick(["1 Gbit/s", "10 Gbit/s"])},
-               "link": {"bandwidth": pick(["100 Mbit/s", "1 Gbit/s"]), "latency": pick(["1 ms", "30 ms"])}}
+    network = {
+        "hub": {"bandwidth": pick(["1 Gbit/s", "10 Gbit/s"])},
+        "link": {"bandwidth": pick(["100 Mbit/s", "1 Gbit/s"]), "latency": pick(["1 ms", "30 ms"])},
+    }
     config = {"rounds": pick([2, 3, 5]), "task": task, "miners": miners, "network": network}
     if kind == "lognormal":
         task["shard_time"] = {"type": "lognormal", "median": task["shard_time"], "sigma": pick([0.5, 1, 1.5])}
@@ -49,8 +80,12 @@ def draw_world(kind, pick):
         task["shard_time"] = {"type": "explicit", "values": lengths}
     if kind in ("weak", "batch", "sharded"):
         more = {"weak": {"scaling": "weak", "step_time": pick([0.1, 2, 20])}, "sharded": {"shards": task["shards"]}}
-        config["task"] = {"type": "timing", "parameters": pick(["1M", "10M", "50M"]), "scaling": "strong",
-                          "step_time": pick([200, 1000])} | more.get(kind, {})
+        config["task"] = {
+            "type": "timing",
+            "parameters": pick(["1M", "10M", "50M"]),
+            "scaling": "strong",
+            "step_time": pick([200, 1000]),
+        } | more.get(kind, {})
     if kind == "stakes":
         task["shards"] = sizes[-1] * pick([1, 2, 4])
         miners[0]["stake"] = pick([100, 100, {"type": "lognormal", "median": 100, "sigma": 1}])
@@ -66,8 +101,10 @@ def draw_world(kind, pick):
         config["faults"] = {"churn": [{"type": "exponential", "up": up, "down": pick([30, 120])}]}
     if kind == "cheats":
         stake = {"type": "lognormal", "median": 10, "sigma": pick([0.3, 0.7, 1])}
-        miners[:] = [{"count": 11, "stake": stake},
-                     {"count": 1, "stake": pick([1, stake]), "behavior": pick(["sign_flip", "free_rider"])}]
+        miners[:] = [
+            {"count": 11, "stake": stake},
+            {"count": 1, "stake": pick([1, stake]), "behavior": pick(["sign_flip", "free_rider"])},
+        ]
         config |= {"protocol": {"verification": "majority"}, "task": task | {"shards": pick([72, 120])}}
     if "mixed" in traits:
         miners.append({"count": pick([4, 12]), "speed": pick(["250 Mflop/s", "4 Gflop/s"])})
@@ -118,8 +155,10 @@ class World:
         self.effort = 4 if "rare" in self.traits else 1
         even = {"type": "dhondt", "weighting": "nominal_speed"} if "shards" in self.config["task"] else None
         calm = [changed(resized(self.config, n), {"/allocation": even, "/faults": None}) for n in self.all_sizes]
-        self.calm_s = {nodes: sorted(run["time"] for run in runs)[2]
-                       for nodes, runs in zip(self.all_sizes, self.measure(calm, 40_000, 5, 1), strict=True)}
+        self.calm_s = {
+            nodes: sorted(run["time"] for run in runs)[2]
+            for nodes, runs in zip(self.all_sizes, self.measure(calm, 40_000, 5, 1), strict=True)
+        }
 
     def draw_choices(self):
         return {key: self.random.choice(values) for key, values in (CHOICES | {"nodes": self.all_sizes}).items()}
@@ -136,17 +175,21 @@ class World:
         if factor:
             settings["/protocol/deadline"] = float(f"{factor * self.calm_s[nodes]:.2g}")
         if shards:
-            settings |= {"/task/shards": shards, "/protocol/accumulate": sums or None,
-                         "/allocation": {"type": choices["rule"], "weighting": choices["weighting"]}}
+            settings |= {
+                "/task/shards": shards,
+                "/protocol/accumulate": sums or None,
+                "/allocation": {"type": choices["rule"], "weighting": choices["weighting"]},
+            }
         if shards and factor and (exchange in ("hub", "all_gather") or sums):
             settings["/protocol/reassign"] = choices["reassign"]
-        if shards and (settings.get("/protocol/reassign") or "cheats" in self.traits):
+        if shards and "cheats" in self.traits:
             settings["/protocol/pieces"] = choices["pieces"] or None
         if shards and choices["queue"] and (exchange == "hub" or sums):
             keys = {"guided": ["factor"], "shared": ["chunk"], "by_stake": ["chunk", "steal"]}[choices["queue"]]
             keys += ["prefetch", "backups"] + ["heartbeat"] * bool(factor)
             settings["/protocol/dispatch"] = {"queue": choices["queue"]} | {
-                key: choices[key] for key in keys if choices[key] != DEFAULTS[key]}
+                key: choices[key] for key in keys if choices[key] != DEFAULTS[key]
+            }
         return changed(resized(self.config, nodes), settings)
 
     def legal(self, many_choices):
@@ -163,8 +206,15 @@ class World:
     def draw_starts(self):
         """A user writes only some of the settings."""
         base = DEFAULTS | {"nodes": self.sizes[-1]}
-        drawn = [base | {key: value for key, value in self.draw_choices().items()
-                         if key not in ("nodes", "shards") and self.random.random() < 0.8} for _ in range(30)]
+        drawn = [
+            base
+            | {
+                key: value
+                for key, value in self.draw_choices().items()
+                if key not in ("nodes", "shards") and self.random.random() < 0.8
+            }
+            for _ in range(30)
+        ]
         return list({json.dumps(design[1]): design for design in self.legal([base] + drawn)}.values())[:3]
 
     def measure(self, configs, seed, seeds, rounds):
@@ -203,8 +253,9 @@ class World:
 
     def best_rival(self, start, decisions, ranked):
         """Returns the best design of the pool that the contract allows from this start, or None."""
-        field = ([design for design in decisions if allows(start, design)]
-                 + [design for design in ranked if allows(start, design)][:6])
+        field = [design for design in decisions if allows(start, design)] + [
+            design for design in ranked if allows(start, design)
+        ][:6]
         costs = list(map(cost, self.measure(field, 60_000, 6 * self.effort, 8)))
         for value, rival in sorted(zip(costs, field, strict=True), key=lambda pair: pair[0]):
             deadline = rival.get("protocol", {}).get("deadline")

@@ -215,7 +215,7 @@ class Verification(unittest.TestCase):
         for deadline in (10, 1000):
             run = Run(miners=miners, protocol={"deadline": f"{deadline} s", "verification": "majority"})
             self.assertEqual("share, and missed the deadline" in run.answer, deadline == 10)
-            self.assertIn("/protocol/pieces", run.answer)
+            self.assertEqual("/protocol/pieces" in run.answer, deadline == 10)
 
 
 class Identities(unittest.TestCase):

@@ -45,7 +45,7 @@ COMPLETE: list[dict[str, Any]] = [
     {"miners": RIDER, "protocol": PIECES},
     {"miners": RIDER, "protocol": PIECES | GUIDED},
     {"miners": RIDER, "protocol": PIECES | GUIDED, "runtime": {"clock": "wall"}},
-    {**LOSS, "protocol": {"deadline": 5, "reassign": 16, "pieces": True}},
+    {**LOSS, "protocol": {"deadline": 5, "reassign": 16, "whole_retries": True}},
     {"protocol": {"verification": {"type": "audit", "probability": 1}}},
     {"exchange": {"type": "tree", "aggregators": 3}},
     {"validators": [{"count": 4}], "consensus": "quorum"},

@@ -41,7 +41,7 @@ find_library(SIMGRID_LIBRARY simgrid)
 if(SIMGRID_INCLUDE_DIR AND SIMGRID_LIBRARY AND NOT STAKEMINE_SANITIZE)
   add_executable(round_reference
     reference/calls.cpp reference/hub.cpp reference/main.cpp reference/ring.cpp reference/tree.cpp
-    reference/dispatch.cpp reference/queues.cpp reference/shards.cpp)
+    reference/dispatch.cpp reference/queues.cpp reference/retries.cpp reference/shards.cpp)
   target_include_directories(round_reference PRIVATE ${PROJECT_SOURCE_DIR}/tests)
   target_include_directories(round_reference SYSTEM PRIVATE ${SIMGRID_INCLUDE_DIR})
   target_link_libraries(round_reference PRIVATE stakemine::options stakemine_test_options ${SIMGRID_LIBRARY})

@@ -24,7 +24,7 @@ DESIGNS = {
     "pieces": {"protocol": CHECKS},
     "checkers by stake": {"protocol": {"verification": {"type": "majority", "checkers": "stake"}}},
     "chunks": {"protocol": CHECKS | {"dispatch": {"queue": "guided"}}},
-    "retries in pieces": {"protocol": {"deadline": 200, "reassign": 2, "pieces": True}, "faults": CRASHES},
+    "retries": {"protocol": {"deadline": 200, "reassign": 2}, "faults": CRASHES},
     "checks while half are away": {"protocol": CHECKS | {"deadline": 1000}, "faults": HALF_LEAVE},
     "drawn clients": {"task": CLIENTS},
 }
@@ -83,7 +83,7 @@ class Warnings(unittest.TestCase):
         self.assert_warns(away, "absent miners")
         self.assert_warns(run(whale | {"speed": "10 Gflop/s"}, collateral, {"speed": "nominal"}), "/allocation/speed")
         self.assert_warns(run(whale, collateral, **DESIGNS["pieces"]), "checks")
-        self.assert_warns(run(whale, collateral, **DESIGNS["retries in pieces"]), "retries")
+        self.assert_warns(run(whale, collateral, **DESIGNS["retries"]), "retries")
         self.assert_warns(run(whale, collateral, **DESIGNS["drawn clients"]), "drawn clients")
 
 

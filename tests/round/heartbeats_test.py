@@ -40,10 +40,20 @@ class Heartbeats(unittest.TestCase):
 
     def test_a_silence_is_noticed_one_deadline_after_its_beginning(self):
         outage = {"groups": ["first"], "from": 30, "until": 50}
-        pause_then_cut = {"churn": [outage | {"effect": "pause", "until": 34}], "partitions": [outage | {"from": 34, "until": 38}]}
-        for faults, outcome in (({"churn": [outage]}, "down"), ({"churn": [outage | {"effect": "pause"}]}, "late"),
-                                ({"partitions": [outage]}, "lost"), (pause_then_cut, "late")):
-            for rules in (guided(7, heartbeat=True), guided(7, heartbeat=True, per_core=True, prefetch=1) | {"message_time": 0.1}):
+        pause_then_cut = {
+            "churn": [outage | {"effect": "pause", "until": 34}],
+            "partitions": [outage | {"from": 34, "until": 38}],
+        }
+        for faults, outcome in (
+            ({"churn": [outage]}, "down"),
+            ({"churn": [outage | {"effect": "pause"}]}, "late"),
+            ({"partitions": [outage]}, "lost"),
+            (pause_then_cut, "late"),
+        ):
+            for rules in (
+                guided(7, heartbeat=True),
+                guided(7, heartbeat=True, per_core=True, prefetch=1) | {"message_time": 0.1},
+            ):
                 result = run([{"name": "first", "cores": 2}, {"cores": 2}], rules, 1200, faults=faults, **SLASHING)
                 self.assertEqual((first_chunk(result), result.summary["lost_share"]), ((outcome, 37), 0))
                 self.assertEqual(result.summary["ledger"]["offences"], 1)
@@ -51,7 +61,9 @@ class Heartbeats(unittest.TestCase):
     def test_a_shorter_silence_costs_only_its_own_time(self):
         outage = {"from": 30, "until": 36.9}
         for faults, ended_s in (({"churn": [outage | {"effect": "pause"}]}, 106.9), ({"hub_outage": [outage]}, 100)):
-            self.assertEqual(first_chunk(run([{}], guided(7, heartbeat=True), 300, faults=faults)), ("counted", ended_s))
+            self.assertEqual(
+                first_chunk(run([{}], guided(7, heartbeat=True), 300, faults=faults)), ("counted", ended_s)
+            )
 
     def test_a_lost_result_costs_neither_its_miner_nor_the_next_chunk(self):
         nearly_all = {"loss": {"windows": [{"rate": 0.9999, "from": 99, "until": 101}]}}
@@ -95,7 +107,13 @@ class Heartbeats(unittest.TestCase):
 
     def test_restarting_miners_do_not_use_up_the_retries_of_a_chunk_in_turn(self):
         restarts = {"churn": [{"type": "exponential", "up": 3, "down": 1, "groups": ["bad"]}]}
-        for good, bad, options in ((4, 4, {}), (4, 12, {}), (400, 40, {}), (20, 20, {"prefetch": 1}), (4, 4, {"per_core": True})):
+        for good, bad, options in (
+            (4, 4, {}),
+            (4, 12, {}),
+            (400, 40, {}),
+            (20, 20, {"prefetch": 1}),
+            (4, 4, {"per_core": True}),
+        ):
             with self.subTest(good=good, bad=bad, **options):
                 rules = guided(10, reassign=3, heartbeat=True, queue="shared", chunk=100, **options)
                 miners = [{"count": good, "cores": 2}, {"name": "bad", "count": bad, "cores": 2}]
@@ -128,7 +146,9 @@ class Heartbeats(unittest.TestCase):
     def test_a_fast_miner_that_finishes_no_chunk_uses_up_no_retries(self):
         restarts = {"churn": [{"type": "exponential", "up": 0.5, "down": 1, "groups": ["bad"]}]}
         rules = guided(10, reassign=4, heartbeat=True, queue="shared", chunk=100)
-        self.assertEqual(run([{"count": 2}, WHALE | {"name": "bad"}], rules, 2000, faults=restarts).summary["lost_share"], 0)
+        self.assertEqual(
+            run([{"count": 2}, WHALE | {"name": "bad"}], rules, 2000, faults=restarts).summary["lost_share"], 0
+        )
 
     def test_guided_chunks_shrink_until_many_restarting_miners_finish_them(self):
         restarts = {"churn": [{"type": "exponential", "up": 3, "down": 1, "groups": ["bad"]}]}
@@ -144,14 +164,29 @@ class Heartbeats(unittest.TestCase):
 
     def test_real_threads_follow_the_same_rules(self):
         pauses = {"churn": [{"type": "exponential", "effect": "pause", "up": 1, "down": 0.2}]}
-        result = run([{"count": 2}], guided(7, heartbeat=True), 300, faults=pauses, runtime={"clock": "wall", "delay_scale": 1e-3})
+        result = run(
+            [{"count": 2}],
+            guided(7, heartbeat=True),
+            300,
+            faults=pauses,
+            runtime={"clock": "wall", "delay_scale": 1e-3},
+        )
         self.assertEqual((max(result.column("history", "shards")), result.summary["outcomes"]["late"]), (50, 0))
 
     def test_a_leader_that_is_cut_off_hears_no_heartbeats(self):
-        leaders = {"validators": [{"name": "v", "count": 4}], "consensus": {"type": "quorum", "leader": {"timeout": 1000}}}
-        for groups, until_s, ended in ((["v"], 36, ("counted", 100)), (["v"], 40, ("lost", 37)), (["v", "m"], 40, ("counted", 100))):
+        leaders = {
+            "validators": [{"name": "v", "count": 4}],
+            "consensus": {"type": "quorum", "leader": {"timeout": 1000}},
+        }
+        for groups, until_s, ended in (
+            (["v"], 36, ("counted", 100)),
+            (["v"], 40, ("lost", 37)),
+            (["v", "m"], 40, ("counted", 100)),
+        ):
             cut = {"partitions": [{"groups": groups, "from": 30, "until": until_s}]}
-            self.assertEqual(first_chunk(run([{"name": "m"}], guided(7, heartbeat=True), 300, faults=cut, **leaders)), ended)
+            self.assertEqual(
+                first_chunk(run([{"name": "m"}], guided(7, heartbeat=True), 300, faults=cut, **leaders)), ended
+            )
 
     def test_they_work_under_a_leader_that_fails(self):
         leaders = {"validators": [{"name": "v", "count": 4}], "consensus": {"type": "quorum", "leader": {"timeout": 5}}}
@@ -179,7 +214,9 @@ class SlowMiners(unittest.TestCase):
     def test_the_copies_of_a_small_batch_get_backups_and_these_get_retries(self):
         crashes = {"churn": [{"type": "exponential", "groups": ["fast"], "up": 5, "down": 0.01}]}
         for faults in ({}, crashes):
-            result = run([STUCK, {"name": "fast", "count": 4}], guided(heartbeat=True) | MAJORITY, 2, rounds=100, faults=faults)
+            result = run(
+                [STUCK, {"name": "fast", "count": 4}], guided(heartbeat=True) | MAJORITY, 2, rounds=100, faults=faults
+            )
             self.assertLess(result.summary["longest_round_s"], 20)
 
     def test_parked_miners_join_in_if_the_whale_is_stuck(self):
@@ -191,7 +228,9 @@ class SlowMiners(unittest.TestCase):
         for heartbeat in (False, True):
             result = run(miners, guided(12, backups=8, heartbeat=heartbeat, prefetch=1) | MAJORITY, 5000)
             self.assertEqual(result.summary["lost_share"], 0)
-        self.assertRegex(warnings(result), "checks take .* miner [123], which has 25 % of the stake and 7.7 % of the speed")
+        self.assertRegex(
+            warnings(result), "checks take .* miner [123], which has 25 % of the stake and 7.7 % of the speed"
+        )
         self.assertNotIn("checks take", warnings(run([WHALE, {"count": 3}], guided(heartbeat=True) | MAJORITY, 5000)))
 
     def test_a_checker_with_a_slow_link_is_named(self):
@@ -231,7 +270,9 @@ class SizesOfChunks(unittest.TestCase):
         self.assertLess(result.summary["round_s"], 260_000)
 
     def test_results_let_halved_chunks_grow_by_an_eighth(self):
-        result = run([{}], guided(heartbeat=True), 1200, faults={"churn": [{"from": 1, "until": 2}, {"from": 3, "until": 4}]})
+        result = run(
+            [{}], guided(heartbeat=True), 1200, faults={"churn": [{"from": 1, "until": 2}, {"from": 3, "until": 4}]}
+        )
         self.assertEqual(result.column("history", "shards")[:3], [400, 200, 100])
         self.assertIn(max(result.column("history", "shards")[2:]), range(112, 200))
 
@@ -243,7 +284,9 @@ class SizesOfChunks(unittest.TestCase):
     def test_pieces_are_not_cut_below_their_messages_for_a_few_small_checkers(self):
         miners = [WHALE | {"count": 4}, {"count": 5}]
         for result_size, shards in ((0, 8), (2.55e7, 20)):
-            self.assertEqual(max(run(miners, guided(10.5) | MAJORITY, 4050, result_size).column("history", "shards")), shards)
+            self.assertEqual(
+                max(run(miners, guided(10.5) | MAJORITY, 4050, result_size).column("history", "shards")), shards
+            )
 
     def test_pieces_grow_if_the_results_of_a_whale_outlast_the_round(self):
         # The whale's 30 pieces of 30 shards would need four ideal rounds of 90 s for their results.
@@ -256,7 +299,10 @@ class SizesOfChunks(unittest.TestCase):
 
     def test_a_full_link_makes_no_more_chunks_and_is_named(self):
         full = {"network": {"hub": {"bandwidth": 1e8}}, "result_size": 1e7}
-        patient, strict, renewed = (run([{"count": 100}], rules, 3000, **full) for rules in (guided(1e6, backups=1), guided(), guided(heartbeat=True)))
+        patient, strict, renewed = (
+            run([{"count": 100}], rules, 3000, **full)
+            for rules in (guided(1e6, backups=1), guided(), guided(heartbeat=True))
+        )
         self.assertEqual(renewed.summary["round_s"], patient.summary["round_s"])
         self.assertRegex(warnings(strict), "transfers missed /protocol/deadline.*heartbeat")
         self.assertNotIn("missed the deadline", warnings(renewed))
@@ -272,15 +318,17 @@ class ReturningCheckers(unittest.TestCase):
             return {"groups": ["first"], "from": from_s, "until": until_s}
 
         for faults in ({"churn": [outage(95, 120) | {"effect": "leave"}]}, {"partitions": [outage(105, 125)]}):
-            summary = run(self.MINERS, guided(20, backups=8, heartbeat=True, prefetch=1) | MAJORITY, 2000, faults=faults).summary
+            summary = run(
+                self.MINERS, guided(20, backups=8, heartbeat=True, prefetch=1) | MAJORITY, 2000, faults=faults
+            ).summary
             self.assertEqual(summary["lost_share"], 0)
             self.assertLess(summary["round_s"], 400)
 
 
 class PlainRounds(unittest.TestCase):
     def test_the_same_miners_are_asked_again_if_nobody_has_answered(self):
-        for pieces in (False, True):
-            rules = {"deadline": 4, "reassign": 1, "pieces": pieces}
+        for is_whole in (False, True):
+            rules = {"deadline": 4, "reassign": 1, "whole_retries": is_whole}
             summary = run([WHALE, {"count": 3}], rules, 26, faults={"hub_outage": [{"from": 1, "until": 3}]}).summary
             self.assertEqual((summary["lost_share"], round(summary["round_s"], 3)), (0, 6))
 

@@ -22,7 +22,7 @@ DESIGNS = {
     "deadline": {"protocol": {"deadline": 45}},
     "quorum": {"protocol": {"quorum": 0.7}},
     "retries": {"protocol": {"deadline": 45, "reassign": 1}, "faults": CRASHES},
-    "pieces": {"protocol": {"deadline": 30, "reassign": 1, "pieces": True}},
+    "whole retries": {"protocol": {"deadline": 30, "reassign": 1, "whole_retries": True}},
     "copies": {"protocol": {"deadline": 70, "replication": {"copies": 2}}},
     "queue": {"protocol": {"deadline": 20, "dispatch": {"queue": "shared", "backups": 1}}, "faults": CRASHES},
     "guided": {"protocol": {"deadline": 25, "reassign": 1, "dispatch": {"queue": "guided"}}},
@@ -46,7 +46,9 @@ def run(config):
     with tempfile.TemporaryDirectory() as scratch:
         file, folder = Path(scratch, "network.json"), Path(scratch, "run")
         file.write_text(json.dumps(config))
-        done = subprocess.run([PROGRAM, "run", file, "--history", "--out", folder], capture_output=True, text=True, check=False)
+        done = subprocess.run(
+            [PROGRAM, "run", file, "--history", "--out", folder], capture_output=True, text=True, check=False
+        )
         assert done.returncode == 0, done.stderr
         summary = json.loads((folder / "summary.json").read_text())
         return summary, read_table((folder / "history.csv").read_text()), " ".join(done.stdout.split())
@@ -116,7 +118,9 @@ class LostWork(unittest.TestCase):
                     shards[row["outcome"]] += int(row["shards"])
                 self.assertGreater(shards["rejected"], 0)
                 for figure in ("lost_share", "lost_work_share"):
-                    self.assertAlmostEqual(summary[figure], shards["rejected"] / (shards["rejected"] + shards["counted"]))
+                    self.assertAlmostEqual(
+                        summary[figure], shards["rejected"] / (shards["rejected"] + shards["counted"])
+                    )
 
     def test_both_figures_agree_in_asynchronous_mode_if_shards_are_almost_equal(self):
         lengths = [10 + 1e-6 * shard for shard in range(16)]
@@ -138,7 +142,11 @@ class Regions(unittest.TestCase):
         "rounds": 3,
         "task": {"type": "synthetic", "shards": 20, "shard_time": "10 s"},
         "miners": [{"name": "a", "count": 4}, {"name": "b", "count": 4, "speed": "0.4 Gflop/s"}],
-        "network": {"type": "regions", "regions": [{"name": "eu", "groups": ["a"]}, {"name": "us", "groups": ["b"]}], "latency": "50 ms"},
+        "network": {
+            "type": "regions",
+            "regions": [{"name": "eu", "groups": ["a"]}, {"name": "us", "groups": ["b"]}],
+            "latency": "50 ms",
+        },
     }
 
     def test_a_copy_that_was_not_needed_is_no_loss(self):

@@ -50,6 +50,7 @@ class Network:
     shares_queue: bool = False
     notices_leave: bool = False
     plain_retries: bool = False
+    whole_retries: bool = False
     lengths: list[tuple[float, int]] = field(default_factory=list)  # the work and bytes of each shard, if they differ
 
     def shards(self) -> int:
@@ -111,6 +112,7 @@ def draw_network(seed: int, number: int, *, plain: bool = False) -> Network:
         network.rounds = 4 * count // network.buffer
     if not plain:
         draw_rules_and_crashes(network, draw)
+    network.whole_retries = network.reassign > 0 and draw.random() < 0.4
     return network
 
 
@@ -161,7 +163,7 @@ def reference_input(network: Network, *, switches_off: bool) -> str:
     words += [word for level in network.levels for word in nodes(level)]
     words += [network.message_s, network.chunk, network.backups, int(network.steals), int(network.probes)]
     words += [network.prefetch, int(network.per_core), int(network.shares_queue), int(network.notices_leave)]
-    words += [int(network.plain_retries)]
+    words += [int(network.plain_retries), int(network.whole_retries)]
     lengths = network.lengths or [(network.shard_flop, network.shard_bytes)] * network.shards()
     words += [len(lengths), *(flop for flop, _ in lengths), *(size for _, size in lengths)]
     rounds = range(1, network.rounds + 1 if network.way == "dispatch" else 1)
@@ -219,6 +221,8 @@ def config_of(network: Network) -> dict[str, Any]:
             config["task"][key] = {"type": "explicit", "values": values}
     if any(miner.leaves for miner in network.miners):
         config["protocol"]["notice_leave"] = network.notices_leave
+    if network.whole_retries and network.way == "hub":
+        config["protocol"]["whole_retries"] = True
     if network.message_s > 0:
         config["protocol"]["message_time"] = network.message_s
     if network.way == "dispatch":

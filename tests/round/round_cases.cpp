@@ -20,7 +20,7 @@ using small::operator+;  // NOLINT(misc-unused-using-decls)
 const std::vector<std::vector<Changes>>& example_pairs() {
   static const auto pairs = [] {
     std::set<Changes> examples;
-    // draw_variants() adds the quorum of stake to all kinds of quorum, and pieces to all extra work.
+    // draw_variants() adds the quorum of stake to all kinds of quorum, and pieces to all checks.
     // draw_large_model() adds sums to all that allows them.
     const std::set<std::string> added_later{"a quorum of stake", "pieces", "accumulate", "accumulate in a tree",
                                             "compression with verification"};
@@ -189,7 +189,8 @@ class CaseDrawer {
           0.4,
           {R"(/faults/churn=[{"groups": ["validators0"], "effect": "leave", "type": "exponential", "up": 20, "down": 9}])"});
     if (sets("/protocol/dispatch")) add_new(0.4, {"/protocol/dispatch/queue=guided"});
-    if (sets("/protocol/verification") || sets("/protocol/reassign")) add(0.5, {"/protocol/pieces=true"});
+    if (sets("/protocol/verification")) add(0.5, {"/protocol/pieces=true"});
+    if (sets("/protocol/reassign")) add(0.5, {"/protocol/whole_retries=true"});
     if (sets(R"(/task={"type": "synthetic")") && (sets("/protocol/pieces") || sets("/protocol/dispatch/queue=guided")))
       add(0.6, {R"(/task/shard_work=)" + one_of({"50", R"({"type": "lognormal", "median": 40, "sigma": 0.8})"}),
                 "/task/shard_size=6", "/task/shards=" + whole(100, 400),

@@ -10,7 +10,7 @@ IDEAL_S = 50
 PIECES = {"pieces": True}
 GUIDED = {"dispatch": {"queue": "guided", "backups": 8}}
 MAJORITY = {"verification": "majority"} | PIECES
-RETRIES = {"deadline": 60, "reassign": 4} | PIECES
+RETRIES = {"deadline": 60, "reassign": 4}
 
 
 class Design(NamedTuple):
@@ -65,7 +65,9 @@ def job(stakes, design, shards=100_000, seed=1):
         "miners": [group("marked") | {"behavior": design.behavior}, group("others")],
         "allocation": "dhondt",
         "network": {"hub": {"bandwidth": max(1e9, 1e4 * shards)}, "link": {"bandwidth": 1e8, "latency": "20 ms"}},
-        "faults": {} if design.outage is None else {"churn": [{"type": "window", "groups": ["marked"]} | design.outage]},
+        "faults": {}
+        if design.outage is None
+        else {"churn": [{"type": "window", "groups": ["marked"]} | design.outage]},
         "protocol": design.protocol,
     }
 
@@ -95,7 +97,9 @@ class Training(NamedTuple):
 SUMS = {"accumulate": True}
 TRAININGS = {
     "200 MB, exact speeds": Training(2e8, 1e11, Design({})),
-    "200 MB, majority, accumulate": Training(2e8, 1e11, Design(MAJORITY | SUMS, lambda miner: miner % 10 == 2, behavior="sign_flip")),
+    "200 MB, majority, accumulate": Training(
+        2e8, 1e11, Design(MAJORITY | SUMS, lambda miner: miner % 10 == 2, behavior="sign_flip")
+    ),
     "2 GB, guided, accumulate, ring": Training(2e9, 1e10, Design(GUIDED | SUMS, sigma=0.5), "all_reduce"),
 }
 
@@ -104,7 +108,13 @@ def training_job(stakes, training, shards=20_000, seed=1):
     """Returns two rounds of training a model, whose computing ideally takes 2 * IDEAL_S."""
     return job(stakes, training.design, shards, seed) | {
         "rounds": 2,
-        "task": {"type": "timing", "parameters": int(training.model_bytes / 2), "number_size": 2, "step_work": 2e9 * shards, "shards": shards},
+        "task": {
+            "type": "timing",
+            "parameters": int(training.model_bytes / 2),
+            "number_size": 2,
+            "step_work": 2e9 * shards,
+            "shards": shards,
+        },
         "network": {"hub": {"bandwidth": training.hub_bps}, "link": {"bandwidth": 1e9, "latency": "20 ms"}},
         "exchange": training.exchange,
     }

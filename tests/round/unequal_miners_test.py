@@ -81,7 +81,9 @@ class SizedChunks(unittest.TestCase):
         # The first chunk has 100 shards, and ends after 550 s. The other miner begins to repeat it after 500 s.
         result = run([{"speed": 1e9 / 5.5}, {}], GUIDED, 600)
         self.assertAlmostEqual(result.summary["round_s"], 550, places=3)
-        self.assertTrue([row for row in result.tables["history"] if row["outcome"] == "not_needed" and row["arrived_s"]])
+        self.assertTrue(
+            [row for row in result.tables["history"] if row["outcome"] == "not_needed" and row["arrived_s"]]
+        )
         self.assertEqual(times_counted(result), {1: 600})
         pay = result.column("miners", "reward")
         self.assertAlmostEqual(pay[0] / sum(pay), 100 / 600)
@@ -101,18 +103,24 @@ class SizedChunks(unittest.TestCase):
 class Retries(unittest.TestCase):
     def test_the_fewest_miners_that_cover_the_lost_shards_get_them(self):
         miners = [WHALE, {"stake": 20, "speed": 2e10}, {"count": 5, "stake": 11, "speed": 11e9}]
-        result = run(miners, PIECES | {"deadline": 13, "reassign": 1}, faults=DEAD_WHALE)
+        result = run(miners, {"deadline": 13, "reassign": 1}, faults=DEAD_WHALE)
         self.assertEqual(shards_sent_at(result, 13), [88, 162])
         self.assertEqual(times_counted(result), {1: 1000})
 
     def test_what_would_miss_the_deadline_waits_for_the_next_request(self):
         miners = [{"name": "whale", "stake": 8}, {"count": 2}]
-        result = run(miners, PIECES | {"deadline": 250.5, "reassign": 2}, faults=DEAD_WHALE)
+        result = run(miners, {"deadline": 250.5, "reassign": 2}, faults=DEAD_WHALE)
         self.assertEqual([shards_sent_at(result, time_s) for time_s in (250.5, 500.5)], [[250, 250], [150, 150]])
         self.assertEqual(times_counted(result), {1: 1000})
 
     def test_idle_miners_help(self):
-        result = run([WHALE | {"stake": 100}, {"count": 100}], PIECES | {"deadline": 1.5, "reassign": 1}, 10, faults=DEAD_WHALE, allocation="dhondt")
+        result = run(
+            [WHALE | {"stake": 100}, {"count": 100}],
+            {"deadline": 1.5, "reassign": 1},
+            10,
+            faults=DEAD_WHALE,
+            allocation="dhondt",
+        )
         self.assertEqual(shards_sent_at(result, 1.5), [1] * 10)
 
 
@@ -169,7 +177,11 @@ class FairChecks(unittest.TestCase):
     def test_votes_that_suspects_win_cost_honest_miners_nothing(self):
         miners = [{"count": 6, "stake": 100}, {"count": 2, "stake": 100, "behavior": "sign_flip"}]
         for jail_rounds in (0, 1):
-            result = run(miners, NO_BACKUPS | MAJORITY, incentives={"slashing": {"wrong_result": 0.1, "jail_rounds": jail_rounds}})
+            result = run(
+                miners,
+                NO_BACKUPS | MAJORITY,
+                incentives={"slashing": {"wrong_result": 0.1, "jail_rounds": jail_rounds}},
+            )
             self.assertGreater(result.summary["verification"]["right_rejected"], 0)
             self.assertEqual(result.column("miners", "stake_at_end"), [100] * 6 + [90] * 2)
 
@@ -181,16 +193,30 @@ class FairChecks(unittest.TestCase):
         for row in result.tables["history"]:
             shards[int(row["miner"]), row["outcome"]] += int(row["shards"])
         for miner, stake in enumerate(result.column("miners", "stake_at_end")):
-            self.assertAlmostEqual(stake, 100 - 10 * shards[miner, "rejected"] / (shards[miner, "rejected"] + shards[miner, "counted"]), places=5)
-        jailing = run(miners, NO_BACKUPS | MAJORITY, 4000, incentives={"slashing": {"wrong_result": 0.1, "jail_rounds": 1}})
+            self.assertAlmostEqual(
+                stake,
+                100 - 10 * shards[miner, "rejected"] / (shards[miner, "rejected"] + shards[miner, "counted"]),
+                places=5,
+            )
+        jailing = run(
+            miners, NO_BACKUPS | MAJORITY, 4000, incentives={"slashing": {"wrong_result": 0.1, "jail_rounds": 1}}
+        )
         self.assertEqual(set(jailing.column("miners", "stake_at_end")), {90, 100})
 
     def test_noise_and_infinities_outvote_nobody(self):
-        learning = {"type": "learning", "data": "make_classification", "placement": {"type": "coordinator", "shards": 20}}
+        learning = {
+            "type": "learning",
+            "data": "make_classification",
+            "placement": {"type": "coordinator", "shards": 20},
+        }
         for behavior in ("gaussian_noise", "infinite"):
             for fields in ({}, {"task": learning}):
-                summary = run([{"count": 6}, {"count": 4, "behavior": behavior}], {"verification": "majority"}, rounds=5, **fields).summary
-                self.assertEqual((summary["verification"]["right_rejected"], summary["verification"]["accepted_wrong"]), (0, 0))
+                summary = run(
+                    [{"count": 6}, {"count": 4, "behavior": behavior}], {"verification": "majority"}, rounds=5, **fields
+                ).summary
+                self.assertEqual(
+                    (summary["verification"]["right_rejected"], summary["verification"]["accepted_wrong"]), (0, 0)
+                )
                 self.assertGreater(summary["lost_share"], 0)
 
     def test_reputation_shuts_out_no_honest_miner(self):
@@ -200,14 +226,19 @@ class FairChecks(unittest.TestCase):
     def test_a_new_identity_steals_nothing_before_it_has_passed_a_check(self):
         rules = {"dispatch": {"chunk": 10}, "verification": {"type": "audit", "probability": 1}, "reputation": {}}
         result = run([{"count": 9}, {"behavior": "free_rider", "whitewash": True}], rules, rounds=2)
-        self.assertLessEqual(sum(int(row["shards"]) for row in result.tables["history"] if (row["round"], row["miner"]) == ("2", "9")), 100)
+        self.assertLessEqual(
+            sum(int(row["shards"]) for row in result.tables["history"] if (row["round"], row["miner"]) == ("2", "9")),
+            100,
+        )
 
 
 class Speeds(unittest.TestCase):
     def test_a_cheat_that_was_caught_gains_no_work(self):
         for more in ({}, {"reputation": {}}, {"dispatch": {"chunk": 1000, "steal": False}}):
             rules = more | {"verification": {"type": "audit", "probability": 0.5}}
-            result = run([{"count": 9}, {"behavior": "free_rider"}], rules, rounds=20, allocation={"weighting": "measured_speed"})
+            result = run(
+                [{"count": 9}, {"behavior": "free_rider"}], rules, rounds=20, allocation={"weighting": "measured_speed"}
+            )
             of_cheat = [row for row in result.tables["history"] if row["miner"] == "9"]
             caught = [row["outcome"] for row in of_cheat].index("rejected")
             self.assertLessEqual(max(int(row["shards"]) for row in of_cheat[caught + 1 :]), 100)
@@ -216,7 +247,12 @@ class Speeds(unittest.TestCase):
 class Attackers(unittest.TestCase):
     def test_chunks_do_not_hide_the_honest_updates_from_them(self):
         data = {"type": "make_regression", "n_samples": 400, "n_features": 20, "noise": 20}
-        task = {"type": "learning", "data": data, "model": "linear_regression", "placement": {"type": "coordinator", "shards": 300}}
+        task = {
+            "type": "learning",
+            "data": data,
+            "model": "linear_regression",
+            "placement": {"type": "coordinator", "shards": 300},
+        }
         for behavior in ({"type": "small_deviation", "scale": 1}, "mimic", "copier"):
             miners = [{"count": 16}, {"count": 4, "behavior": behavior}]
             losses = [
@@ -228,14 +264,16 @@ class Attackers(unittest.TestCase):
 
 class Messages(unittest.TestCase):
     def test_extra_work_that_is_too_large_gets_a_warning_whose_remedy_works(self):
-        checks, retries = {"verification": "majority"}, {"deadline": 13, "reassign": 3}
-        for protocol, faults in ((checks, {}), (NO_BACKUPS | checks, {}), (retries, DEAD_WHALE)):
-            whole, cut = (run([WHALE, {"count": 75}], protocol | more, faults=faults) for more in ({}, PIECES))
-            self.assertIn("/protocol/pieces", warnings(whole))
-            self.assertNotIn("/protocol/pieces", warnings(cut))
-            self.assertLess(cut.summary["round_s"], whole.summary["round_s"] / 2)
+        checks, retries = {"verification": "majority", "deadline": 30}, {"deadline": 13, "reassign": 3}
+        for protocol, faults, key, remedy in (
+            (checks, {}, "pieces", True),
+            (retries | {"whole_retries": True}, DEAD_WHALE, "whole_retries", False),
+        ):
+            whole, cut = (run([WHALE, {"count": 75}], protocol | more, faults=faults) for more in ({}, {key: remedy}))
+            self.assertIn(f"/protocol/{key}", warnings(whole))
+            self.assertNotIn(f"/protocol/{key}", warnings(cut))
+            self.assertEqual(cut.summary["lost_share"], 0)
         self.assertNotIn("/protocol/pieces", warnings(run([{"count": 75}], checks)))
-        self.assertNotIn("/protocol/pieces", warnings(run([WHALE, {"count": 75}], checks, network={"link": {"latency": 500}})))
 
     def test_fixed_chunks_and_asynchronous_rounds_refuse_pieces(self):
         for protocol in ({"dispatch": {}}, {"mode": "asynchronous"}):

@@ -38,7 +38,8 @@ class Remedies(StudyCase):
         self.assertLess(advice[0]["lost_share"], 0.05, "a quorum is faster, but leaves a fifth of the work lost")
         guided = next(option for option in advice if option["set"].get(QUEUE) == "guided" and option["lost_share"] == 0)
         self.assertLess(guided["round_s_after"], 1.25 * 1000 / 80)
-        self.assertEqual([option["lost_share"] for option in advice if "/protocol/pieces" in option["set"]], [0])
+        self.assertFalse(any("/protocol/pieces" in option["set"] for option in advice))
+        self.assertIn(0, [option["lost_share"] for option in advice if QUEUE not in option["set"]])
 
     def test_checks_of_a_large_miner_are_cut_into_pieces(self) -> None:
         advice = self.advice({"protocol": {"verification": "majority"}})

@@ -24,9 +24,9 @@ struct LostWork {
 void replicate(std::size_t copies, const Population& population, const Workload& workload, const Assigner& assigner,
                WorkPlan& plan, Assignments& assignments, std::uint64_t tie_seed = 0);
 
-/// Assigns lost work to available miners: each range of shards goes to the next one by stake after the miner that had
-/// it, and each miner gets at most one. If there are more ranges than available miners, the rest stays lost. Appends
-/// the new updates to the plan and replaces the assignments. \param available ascending. O(n log n).
+/// Assigns all lost work to available miners: each range of shards goes as a whole to the next one by stake after the
+/// miner that had it. No miner gets a further range before all have as many. Appends the new updates to the plan and
+/// replaces the assignments. \param available ascending, not empty. O(n log n).
 void reassign(std::vector<LostWork> lost, std::span<const MinerIndex> available, const Population& population,
               const Workload& workload, const Assigner& assigner, WorkPlan& plan, Assignments& assignments,
               std::uint64_t tie_seed = 0);

@@ -151,8 +151,9 @@ std::string inputs_without_effect(const ExperimentConfig& config, Clock clock) {
   if (config.task.is<tasks::TimingTask>() && std::ranges::any_of(config.miners, has_cores))
     append_input(list, "cores (under `timing`, a miner is one server)");
   const protocol::ProtocolConfig& rules = config.protocol;
-  if (rules.pieces && !rules.verification && (rules.dispatch || rules.reassign == 0))
-    append_input(list, "pieces (it needs verification, or reassign without dispatch)");
+  if (rules.pieces && !rules.verification) append_input(list, "pieces (it needs verification)");
+  if (rules.whole_retries && (rules.reassign == 0 || rules.dispatch || rules.is_asynchronous()))
+    append_input(list, "whole_retries (it needs reassign in synchronous rounds without dispatch)");
   add_idle_members(config, list);
   return list;
 }

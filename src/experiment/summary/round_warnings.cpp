@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/round_warnings.hpp"
 
-#include "experiment/config/check_allocation.hpp"
 #include "experiment/run/faulty_network.hpp"
 #include "experiment/run/wall_run.hpp"
 
@@ -108,31 +107,14 @@ std::string missing_copies(const protocol::ProtocolConfig& rules, const NetworkR
       run.shortfalls.missing_copies);
 }
 
-// Empty if the work is in pieces already, or cannot be.
-std::string settings_for_pieces(const ExperimentConfig& config) {
-  const protocol::ProtocolConfig& rules = config.protocol;
-  const auto rule = rules.verification ? rules.verification.make() : nullptr;
-  const std::uint32_t copies = rule ? rule->maximum_copies() : 1;
-  if (copies > config.miner_count()) return {};
-  std::vector<std::string_view> settings;
-  if (!rules.pieces) settings.emplace_back("/protocol/pieces");
-  if (copies > 1 && rules.checkers_of(*rule) != protocol::Checkers::stake) {
-    if (!rules.verification.info().is_built_in) return {};
-    settings.emplace_back("/protocol/verification/checkers");
-  }
-  if (rules.dispatch && !has_sized_chunks(config)) settings.emplace_back("/protocol/dispatch/queue");
-  return fmt::to_string(fmt::join(settings, ", "));
-}
-
-std::string oversized_work(const ExperimentConfig& config, const NetworkRun& run) {
-  const std::uint64_t late = run.shortfalls.late_oversized, awaited = run.shortfalls.awaited_oversized;
-  if (late + awaited == 0) return {};
-  const std::string what =
-      late > 0 ? fmt::format("{} of the retries and copies exceeded their miner's share, and missed the deadline", late)
-               : fmt::format("a retry or copy of over twice its miner's share held up {} of the requests", awaited);
-  if (const std::string settings = settings_for_pieces(config); !settings.empty())
-    return fmt::format("{}; such work is not divided ({})", what, settings);
-  return late > 0 && run.totals["lost_shards"].count() > 0 ? what + " (/protocol/deadline)" : "";
+std::string oversized_work(const protocol::ProtocolConfig& rules, const NetworkRun& run) {
+  const std::uint64_t late = run.shortfalls.late_oversized;
+  if (late == 0 || run.totals["lost_shards"].count() == 0) return {};
+  std::vector<std::string_view> settings{"/protocol/deadline"};
+  if (rules.whole_retries) settings.emplace_back("/protocol/whole_retries");
+  if (rules.verification && !rules.pieces) settings.emplace_back("/protocol/pieces");
+  return fmt::format("{} of the retries and copies exceeded their miner's share, and missed the deadline ({})", late,
+                     fmt::join(settings, ", "));
 }
 
 std::string late_ratings(const NetworkRun& run) {
@@ -150,7 +132,7 @@ void add_round_warnings(const Network& network, const NetworkRun& run, Warnings&
   add_warning(warnings, "few_miners_in_buffer", buffers_of_few_miners(network.config, run));
   add_warning(warnings, "all_overdue", all_miners_overdue(network, run));
   add_warning(warnings, "missing_copies", missing_copies(network.config.protocol, run));
-  add_warning(warnings, "oversized_work", oversized_work(network.config, run));
+  add_warning(warnings, "oversized_work", oversized_work(network.config.protocol, run));
   add_warning(warnings, "late_ratings", late_ratings(run));
   add_warning(warnings, "rejected_without_retry", rejected_without_retry(network.config.protocol, run));
 }

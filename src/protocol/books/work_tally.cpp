@@ -24,10 +24,6 @@ std::uint64_t WorkTally::entitled_shards(MinerIndex miner) const {
   return std::max(assigner_.shards()[miner], rounded_quota);
 }
 
-void WorkTally::count_awaited_extra(MinerIndex miner, std::uint64_t shards) {
-  if (shards > 2 * entitled_shards(miner)) ++shortfalls_.awaited_oversized;
-}
-
 void WorkTally::count_late_extra(MinerIndex miner, std::uint64_t shards) {
   if (shards > entitled_shards(miner)) ++shortfalls_.late_oversized;
 }

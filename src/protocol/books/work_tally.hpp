@@ -27,8 +27,6 @@ class WorkTally {
   [[nodiscard]] Shortfalls& shortfalls() { return shortfalls_; }
   /// Counts these shards as assigned to the miner.
   void count_assigned(MinerIndex miner, std::uint64_t shards) { shards_assigned_[miner] += shards; }
-  /// Call it for a retry or a copy that has ended a wait. Counts it if it exceeds twice entitled_shards().
-  void count_awaited_extra(MinerIndex miner, std::uint64_t shards);
   /// Call it for a retry or a copy that was late. Counts it if it exceeds entitled_shards().
   void count_late_extra(MinerIndex miner, std::uint64_t shards);
   /// Counts the work that was done for the round's accepted updates. Call it before the updates of a miner are merged;

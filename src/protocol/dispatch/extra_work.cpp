@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/dispatch/extra_work.hpp"
 
-#include "stakemine/protocol/messages.hpp"
 #include "stakemine/stake/uint128.hpp"
 
 #include "core/tie_rank.hpp"
+#include "protocol/append_update.hpp"
+#include "protocol/books/held_results.hpp"
 #include "protocol/checks/copy_dealer.hpp"
+#include "protocol/dispatch/shard_lengths.hpp"
 #include "protocol/run_parts.hpp"
 #include "stake/weighting/capped_share.hpp"
 
@@ -64,24 +66,12 @@ void ExtraWork::cut_into_pieces(RoundState& round) const {
 }
 
 void ExtraWork::add_update(RoundState& round, MinerIndex miner, ShardRange shards) const {
-  Assignments& assignments = round.assignments;
-  if (assignments.size() == 0) {
-    // This is the first assignment. `first_updates` lists where each one begins in the plan, and where the last ends.
-    assignments.first_updates = {round.plan.size()};
-    assignments.shares_model = parts_.setup.protocol.pieces;
-  }
-  const std::uint64_t bytes = parts_.workload.assignment_bytes(shards);
-  const bool joins_last_assignment = assignments.size() > 0 && assignments.actor.back() == actor_of(miner);
-  if (joins_last_assignment) {
-    // If the updates share the model, count its bytes only once. They are those of an assignment without shards.
-    const std::uint64_t shared_bytes = assignments.shares_model ? parts_.workload.assignment_bytes({}) : 0;
-    assignments.bytes.back() += bytes - shared_bytes;
-  } else {
-    assignments.add(miner, bytes);
-    assignments.first_updates.emplace_back();
-  }
-  round.plan.add(miner, shards, parts_.assigner.weight_of(miner, shards));
-  assignments.first_updates.back() = round.plan.size();  // The last assignment ends after this update.
+  const ModelCopies copies = parts_.setup.protocol.pieces ? ModelCopies::one : ModelCopies::for_each_update;
+  append_update({miner, shards}, copies, parts_.workload, parts_.assigner, round.plan, round.assignments);
+}
+
+void ExtraWork::add_retry(RoundState& round, MinerIndex miner, ShardRange shards) const {
+  append_update({miner, shards}, ModelCopies::one, parts_.workload, parts_.assigner, round.plan, round.assignments);
 }
 
 void ExtraWork::note_first_responses(std::span<const VirtualTime> arrivals, VirtualTime sent) {
@@ -105,6 +95,25 @@ std::uint64_t ExtraWork::room_of(MinerIndex miner) const {
   return static_cast<std::uint64_t>(std::min(room, static_cast<double>(parts_.workload.shards())));
 }
 
+bool ExtraWork::can_repeat_in_time(MinerIndex miner, std::uint64_t shards, std::uint64_t largest_range) const {
+  constexpr double kShareOfDeadline = 0.8;  // The rest is a margin for shared links and slowdowns.
+  const std::optional<double> deadline_s = parts_.setup.protocol.deadline_s;
+  if (!deadline_s) return true;
+  const Workload& workload = parts_.workload;
+  const Population& population = parts_.population;
+  const ShardRange range{.first = 0, .count = shards};
+
+  // The miner sends a result for each lost range of which it gets a part.
+  const double results = std::ceil(static_cast<double>(shards) / static_cast<double>(largest_range));
+  const std::uint64_t result_bytes = parts_.setup.protocol.accumulate ? kReceiptBytes : workload.update_message_bytes();
+  const double transfers_s =
+      population.transmission_s(miner, {.to_node = static_cast<double>(bytes_at_mean_length(workload, range)),
+                                        .from_node = results * static_cast<double>(result_bytes)});
+  const double flops = flops_at_mean_length(workload, miner, range);
+  const double compute_s = population.usual_compute_s({.miner = miner, .flops = flops, .shards = shards});
+  return 2 * population.latency_s[miner] + transfers_s + compute_s <= kShareOfDeadline * *deadline_s;
+}
+
 bool ExtraWork::retry_fits_cap(MinerIndex miner) const {
   const stake::CappedShareWeighting* const cap = stake::as_capped_share(parts_.setup.stake_weighting);
   if (cap == nullptr) return true;
@@ -113,8 +122,7 @@ bool ExtraWork::retry_fits_cap(MinerIndex miner) const {
 }
 
 std::vector<MinerIndex> ExtraWork::rank_for_retries(Round round, std::vector<MinerIndex> responsive,
-                                                    std::span<const MinerIndex> idle,
-                                                    std::span<const MinerIndex> failed) const {
+                                                    std::span<const MinerIndex> idle) const {
   // Begin with the miners that have responded, by descending allocation.
   const std::uint64_t tie_seed = parts_.tie_seed(RunParts::Tie::stake, round);
   const auto largest_first = [&](MinerIndex miner) {
@@ -135,16 +143,14 @@ std::vector<MinerIndex> ExtraWork::rank_for_retries(Round round, std::vector<Min
   for (const MinerIndex miner : idle)
     if (quota_of(miner) >= min_quota) miners.push_back(miner);
 
-  // Move the miners that would exceed the cap to the back, and then those that have failed.
+  // Move the miners that would exceed the cap to the back.
   const auto fits_cap = [this](MinerIndex miner) { return retry_fits_cap(miner); };
-  const auto has_not_failed = [&](MinerIndex miner) { return !std::ranges::binary_search(failed, miner); };
   std::ranges::stable_partition(miners, fits_cap);
-  std::ranges::stable_partition(miners, has_not_failed);
   return miners;
 }
 
-std::vector<ExtraWork::RetryShare> ExtraWork::share_retries(std::span<const MinerIndex> ranked,
-                                                            std::uint64_t shards) const {
+std::uint64_t ExtraWork::share_retries(std::span<const MinerIndex> ranked, std::uint64_t shards,
+                                       const ShareLimit& limit, std::vector<RetryShare>& shares) const {
   // Choose the first miners whose allocations together cover the shards. They are as few as possible, because each
   // further miner could fail too, and the round would then wait for another deadline.
   std::size_t chosen = 0;
@@ -154,28 +160,45 @@ std::vector<ExtraWork::RetryShare> ExtraWork::share_retries(std::span<const Mine
     ++chosen;
   }
 
-  // Give each of them ⌈shards · allocation / allocated⌉, as far as it has room. `shards` and `allocated` count only
-  // what remains for this miner and the later ones.
-  std::vector<RetryShare> shares;
+  // Give each of them ⌈shards · allocation / allocated⌉, as far as the limit allows. `shards` and `allocated` count
+  // only what remains for this miner and the later ones.
   for (const MinerIndex miner : ranked.first(chosen)) {
     const std::uint64_t allocation = allocated_shards(miner);
     const auto part = static_cast<std::uint64_t>((stake::Uint128{allocation} * shards + allocated - 1) / allocated);
-    const std::uint64_t share = std::min(part, room_of(miner));
+    const std::uint64_t share = limit(miner, part);
     shares.emplace_back(miner, share);
     shards -= share;
     allocated -= allocation;
   }
-  std::ranges::sort(shares);
-  return shares;
+  return shards;
 }
 
 std::vector<LostWork> ExtraWork::divide(RoundState& round, std::vector<LostWork> lost,
                                         std::vector<MinerIndex> responsive, std::span<const MinerIndex> idle,
                                         std::span<const MinerIndex> failed) const {
-  const std::vector<MinerIndex> ranked = rank_for_retries(round.number, std::move(responsive), idle, failed);
   std::uint64_t lost_shards = 0;
-  for (const LostWork& work : lost) lost_shards += work.shards.count;
-  const std::vector<RetryShare> shares = share_retries(ranked, lost_shards);
+  std::uint64_t largest_range = 1;
+  for (const LostWork& work : lost) {
+    lost_shards += work.shards.count;
+    largest_range = std::max(largest_range, work.shards.count);
+  }
+  std::vector<MinerIndex> reliable;
+  std::vector<MinerIndex> doubtful;
+  for (const MinerIndex miner : rank_for_retries(round.number, std::move(responsive), idle)) {
+    const bool has_failed = std::ranges::binary_search(failed, miner);
+    (has_failed ? doubtful : reliable).push_back(miner);
+  }
+
+  // A miner that has failed may be down, or slower than it declares. It gets only what the others cannot take, and no
+  // more than its room.
+  const auto within_room = [this](MinerIndex miner, std::uint64_t part) { return std::min(part, room_of(miner)); };
+  const auto within_deadline = [&](MinerIndex miner, std::uint64_t part) {
+    return can_repeat_in_time(miner, part, largest_range) ? part : within_room(miner, part);
+  };
+  std::vector<RetryShare> shares;
+  const std::uint64_t rest = share_retries(reliable, lost_shards, within_deadline, shares);
+  share_retries(doubtful, rest, within_room, shares);
+  std::ranges::sort(shares);
 
   // Fill each miner's share from the lost ranges, beginning with the last range.
   round.assignments.restart(round.plan.size());
@@ -183,7 +206,7 @@ std::vector<LostWork> ExtraWork::divide(RoundState& round, std::vector<LostWork>
     std::uint64_t left = share;
     while (left > 0) {
       const ShardRange piece = cut_front(lost.back().shards, left);
-      add_update(round, miner, piece);
+      add_retry(round, miner, piece);
       left -= piece.count;
       if (lost.back().shards.count == 0) lost.pop_back();
     }

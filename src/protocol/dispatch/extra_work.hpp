@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Sizes the work that miners get besides their own shards: retries, and copies for verification. With
-/// /protocol/pieces, each miner gets it in proportion to its own share.
+/// Sizes the work that miners get besides their own shards, in proportion to their own shares: retries, unless they are
+/// whole, and copies for verification under /protocol/pieces.
 ///
-/// Work that does not fit into the deadline waits for the next request. If that work consists of retries, the next
-/// request uses up one of the attempts that `reassign` allows. The round waits for all retries, even if the config sets
-/// a quorum.
+/// A retry sends all lost shards, unless a miner's part would miss the deadline, both by its response to the first
+/// request and by its declared speed and link. What nobody can take waits for the next request, which uses up one of
+/// the attempts that `reassign` allows. The round waits for all retries, even if the config sets a quorum.
 #pragma once
 
 #include "stakemine/protocol/protocol_config.hpp"
@@ -12,6 +12,7 @@
 #include "stakemine/protocol/round_state.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <span>
 #include <utility>
 #include <vector>
@@ -42,11 +43,13 @@ class ExtraWork {
   void cut_into_pieces(RoundState& round) const;
   /// Appends an update to the plan. It joins the last assignment if that has the same miner, and else starts a new one.
   void add_update(RoundState& round, MinerIndex miner, ShardRange shards) const;
+  /// The same for a retry, whose assignment always carries the model only once.
+  void add_retry(RoundState& round, MinerIndex miner, ShardRange shards) const;
 
   /// Learns from the round's first request how much work fits into the deadline.
   void note_first_responses(std::span<const VirtualTime> arrivals, VirtualTime sent);
-  /// Returns the maximum number of shards, at least 1, that the miner may get in one further request. The limit is the
-  /// same multiple of every miner's allocation, so a cheat gains nothing by responding quickly.
+  /// Returns the miner's *room*: the number of shards, at least 1, that it can safely get in one further request. It is
+  /// the same multiple of every miner's allocation, so a cheat gains nothing by responding quickly.
   [[nodiscard]] std::uint64_t room_of(MinerIndex miner) const;
 
   /// Replaces the round's assignments by retries, and returns the lost work that does not fit into this request.
@@ -59,13 +62,19 @@ class ExtraWork {
 
  private:
   using RetryShare = std::pair<MinerIndex, std::uint64_t>;  // a miner, and the number of lost shards that it gets
+  // Returns how many shards of its part a miner may get.
+  using ShareLimit = std::function<std::uint64_t(MinerIndex miner, std::uint64_t part)>;
 
   /// Returns the miners that may get retries, the most suitable first. The lists are those of divide().
   [[nodiscard]] std::vector<MinerIndex> rank_for_retries(Round round, std::vector<MinerIndex> responsive,
-                                                         std::span<const MinerIndex> idle,
-                                                         std::span<const MinerIndex> failed) const;
-  /// Divides up to so many shards among the first of the ranked miners. The result is sorted by miner.
-  [[nodiscard]] std::vector<RetryShare> share_retries(std::span<const MinerIndex> ranked, std::uint64_t shards) const;
+                                                         std::span<const MinerIndex> idle) const;
+  /// Divides so many shards among the first of the ranked miners, and appends their shares. Returns the number of
+  /// shards that are left.
+  std::uint64_t share_retries(std::span<const MinerIndex> ranked, std::uint64_t shards, const ShareLimit& limit,
+                              std::vector<RetryShare>& shares) const;
+  /// Whether the miner's declared speed and link suffice to repeat so many shards well within the deadline.
+  /// \param largest_range is the number of shards in the largest lost result.
+  [[nodiscard]] bool can_repeat_in_time(MinerIndex miner, std::uint64_t shards, std::uint64_t largest_range) const;
   /// Whether the miner stays within the cap on one miner's share of the shards, even if a retry doubles its work.
   [[nodiscard]] bool retry_fits_cap(MinerIndex miner) const;
   /// Returns the miner's shards in the round's allocation. If it has none, returns its quota, but at least 1.

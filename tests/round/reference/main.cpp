@@ -53,7 +53,7 @@ Network read_network() {
   zone->seal();
   std::cin >> network.message_s >> network.chunk >> network.backups >> network.steals >> network.probes;
   std::cin >> network.prefetch >> network.per_core >> network.shares_queue >> network.notices_leave >>
-      network.has_plain_retries;
+      network.has_plain_retries >> network.has_whole_retries;
   // Ordered messages spend their latency before SimGrid gets them. It must still weigh their shares of a link.
   if (network.prefetch > 0) sg::Engine::set_config("network/latency-factor:1e-8");
   network.shard_flops.resize(read_count());

@@ -56,7 +56,7 @@ struct Network {
   double message_s = 0;
   std::size_t chunk = 1, backups = 0, prefetch = 0;
   bool steals = true, probes = false, per_core = false, shares_queue = false, notices_leave = false;
-  bool has_plain_retries = false;
+  bool has_plain_retries = false, has_whole_retries = false;
   std::vector<std::vector<std::size_t>> drawn;  ///< with dispatch, for each round: the miners in the order for ties
   std::vector<std::vector<double>> shuffles;  ///< with unequal shards, for each round: the draws that order the ranges
 };
@@ -125,6 +125,21 @@ void end_calls(const Calls& calls, const std::string& outcome);
 [[nodiscard]] std::uint64_t bytes_of(const Network& network, const std::vector<Range>& ranges);
 /// The cores take the shards in order, each when it is free.
 [[nodiscard]] double flop_of_busiest_core(const Network& network, const std::vector<Range>& ranges, std::size_t cores);
+
+/// Shards that have not arrived, and the miner that got them last.
+using LostRange = std::pair<const Node*, Range>;
+/// The ranges that a request gives to each miner.
+using Assignments = std::map<const Node*, std::vector<Range>>;
+/// What the coordinator knows of a miner that may get a retry.
+struct Helper {
+  const Node* miner = nullptr;
+  std::uint64_t allocation = 0;  ///< its own shards in this round
+  std::uint64_t room = 0;        ///< the shards that fit into the deadline, judging by the round's first request
+  bool has_failed = false;       ///< in this round
+};
+/// Divides the lost shards among the helpers, the first of which are preferred. Leaves in `lost` what none can take.
+[[nodiscard]] Assignments divide_retries(const Network& network, const std::vector<Helper>& helpers,
+                                         std::vector<LostRange>& lost);
 
 [[nodiscard]] sg::Mailbox* new_mailbox();
 [[nodiscard]] std::size_t quorum_of(const Network& network, std::size_t asked);

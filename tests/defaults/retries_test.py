@@ -1,0 +1,119 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A retry repeats all missing work, divided by stake. Usage: retries_test.py PROGRAM"""
+
+import random
+import sys
+import unittest
+from collections import Counter
+from typing import Any
+
+from whole_run import WholeRun
+
+PROGRAM = sys.argv.pop(1)
+Config = dict[str, Any]
+NO_BYTES = {"shard_size": 0, "result_size": 0}
+CAP = {"weighting": {"type": "capped_share", "maximum_share": 0.2}}
+# Each design allows retries. A tree needs a time limit, or its aggregators hold back the updates of healthy miners.
+DESIGNS: list[Config] = [
+    {},
+    {"protocol": {"accumulate": True}},
+    {"protocol": {"replication": {"copies": 2}}},
+    {"protocol": {"verification": "audit"}},
+    {"protocol": {"verification": "majority", "pieces": True}},
+    {"allocation": CAP},
+    {"exchange": {"type": "tree", "fan_in": 4, "wait": 4e5}},
+    {"exchange": {"type": "all_gather"}},
+]
+
+
+def run(shards: int, miners: list[Config], churn: list[Config], **protocol: Any) -> WholeRun:
+    task = {"type": "synthetic", "shards": shards, "shard_work": "1 Gflop", **NO_BYTES}
+    config = {"rounds": 1, "task": task, "miners": miners, "faults": {"churn": churn}, "protocol": protocol}
+    return WholeRun(PROGRAM, config | {"network": {"tcp": False}}, ["--history"])
+
+
+def crash(group: str, time_s: float) -> Config:
+    return {"type": "window", "from": time_s, "groups": [group]}
+
+
+def retried_shards(result: WholeRun) -> list[int]:
+    """Returns the number of shards that each miner with a retry has repeated, in ascending order."""
+    shards: Counter[str] = Counter()
+    for row in result.tables["history"]:
+        if float(row["sent_s"]) > 0:
+            shards[row["miner"]] += int(row["shards"])
+    return sorted(shards.values())
+
+
+def random_network(number: int) -> Config:
+    """Most miners fail at once, and three survive. The deadline allows any of them to repeat all work."""
+    draw = random.Random(number)
+    groups = [
+        {"name": name, "count": count, "stake": {"type": "lognormal", "median": 10, "sigma": draw.uniform(0, 1.5)}}
+        for name, count in (("early", draw.randint(1, 12)), ("stays", 3), ("late", draw.randint(1, 12)))
+    ]
+    effect = draw.choice(["crash", "leave"])
+    task = {
+        "type": "synthetic",
+        "shards": draw.randint(200, 2000),
+        "shard_work": 10 ** draw.uniform(6, 9),
+        "shard_size": draw.choice([0, 10_000]),
+        "result_size": draw.choice([0, 1_000_000]),
+    }
+    design = DESIGNS[number % len(DESIGNS)]
+    rules = {"deadline": 1e6, "reassign": 1, "whole_retries": number // len(DESIGNS) % 2 == 1}
+    return design | {
+        "seed": number,
+        "rounds": 2,
+        "task": task,
+        "miners": groups,
+        "faults": {
+            "churn": [crash(name, draw.uniform(0.001, 0.01)) | {"effect": effect} for name in ("early", "late")]
+        },
+        "protocol": rules | design.get("protocol", {}),
+    }
+
+
+class Retries(unittest.TestCase):
+    def assert_complete(self, result: WholeRun, round_s: float) -> None:
+        self.assertEqual(result.summary["lost_share"], 0)
+        self.assertAlmostEqual(result.summary["round_s"], round_s, delta=0.1)
+
+    def test_small_miners_share_the_work_of_a_large_one(self) -> None:
+        miners = [{"name": "large", "stake": 50, "speed": "50 Gflop/s"}, {"count": 50}]
+        result = run(1000, miners, [crash("large", 1)], deadline=30, reassign=3)
+        self.assert_complete(result, 30 + 500 / 50)
+
+    def test_survivors_get_all_missing_work_by_stake(self) -> None:
+        miners = [{"name": "spot", "count": 6}, {"stake": 1}, {"stake": 3, "speed": "3 Gflop/s"}]
+        result = run(100, miners, [crash("spot", 5)], deadline=600, reassign=1)
+        self.assert_complete(result, 600 + 60 / 4)
+        self.assertEqual(retried_shards(result), [15, 45])
+
+    def test_whole_assignments_go_to_the_survivors_in_turns(self) -> None:
+        miners = [{"name": "spot", "count": 7}, {"stake": 1}, {"stake": 2}]
+        result = run(100, miners, [crash("spot", 5)], deadline=600, reassign=1, whole_retries=True)
+        self.assert_complete(result, 600 + 40)
+        self.assertEqual(retried_shards(result), [30, 40])
+
+    def test_latency_does_not_count_as_work(self) -> None:
+        # The survivor needs 11 s for its one shard, and 109 s for the other 99.
+        miners = [{"name": "spot", "count": 99}, {"latency": 5}]
+        self.assert_complete(run(100, miners, [crash("spot", 0.5)], deadline=200, reassign=1), 200 + 109)
+
+    def test_a_miner_that_has_missed_a_retry_gets_no_further_one(self) -> None:
+        miners = [{"name": "first", "count": 8}, {"name": "second"}, {"name": "stays"}]
+        result = run(100, miners, [crash("first", 5), crash("second", 105)], deadline=100, reassign=2)
+        self.assert_complete(result, 200 + 40)
+
+    def test_a_retry_with_ample_time_loses_nothing(self) -> None:
+        for number in range(6 * len(DESIGNS)):
+            config = random_network(number)
+            with self.subTest(config=config):
+                summary = WholeRun(PROGRAM, config).summary
+                self.assertGreater(summary["faults"]["reassigned_shards"], 0)
+                self.assertEqual(summary["lost_share"], 0)
+
+
+if __name__ == "__main__":
+    unittest.main()
