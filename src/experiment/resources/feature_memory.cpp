@@ -18,6 +18,7 @@
 #include "protocol/dispatch/extra_work.hpp"
 #include "protocol/dispatch/queue_properties.hpp"
 #include "stake/capped_stakes.hpp"
+#include "stake/weighting/capped_share.hpp"
 #include "tasks/draw_lengths.hpp"
 
 #include <algorithm>
@@ -111,8 +112,9 @@ void check_pieces(const Network& network, const protocol::Workload& workload) {
   if (!config.protocol.pieces || !config.protocol.verification) return;
   const auto rule = config.protocol.verification.make();
   const stake::CappedStakes stakes{network.stake_weighting.get(), network.population.stake.units};
+  const double cap = stake::cap_on_extra_work(network.stake_weighting.get());
   const std::uint64_t pieces =
-      workload.shards() / protocol::largest_piece(config.protocol, rule.get(), stakes.all(), workload.shards());
+      workload.shards() / protocol::largest_piece(config.protocol, rule.get(), stakes.all(), workload.shards(), cap);
   const double update_bytes = sizeof(double) * static_cast<double>(workload.update_size());
   const double bytes = static_cast<double>(pieces) * rule->most_updates() * (kChunkBytes + 2 * update_bytes);
   if (const double limit = limit_or_usable_bytes(config.runtime.memory_limit_bytes); bytes > limit)

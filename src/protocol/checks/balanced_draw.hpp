@@ -2,7 +2,8 @@
 /// Draws miners by stake for the copies of a batch, so that each gets about its share of the batch's shards.
 ///
 /// The miner for a copy is drawn among those that have no copy yet, or that would stay within their share. If there is
-/// no such miner, the copy goes to the one that would then have the fewest shards per stake.
+/// no such miner, the copy goes to the one that would then have the fewest shards per stake. That rule favours
+/// large miners, so it passes over those that would exceed a cap, if it can.
 #pragma once
 
 #include "stakemine/core/random.hpp"
@@ -19,7 +20,8 @@ namespace stakemine::protocol {
 class BalancedDraw {
  public:
   /// At first, no miner is available. \param stakes are positive and descending, and their sum fits into 64 bits.
-  explicit BalancedDraw(std::span<const std::uint64_t> stakes);
+  /// \param maximum_share is the cap on a miner's share of a batch.
+  explicit BalancedDraw(std::span<const std::uint64_t> stakes, double maximum_share = 1);
 
   /// Call it only between batches.
   void set_available(std::uint32_t miner, bool is_available);
@@ -52,6 +54,7 @@ class BalancedDraw {
   struct Search {
     double shards = 0;  // of the copy
     std::span<const std::uint32_t> excluded;
+    double max_load = HUGE_VAL;           // the shards that a miner may have, with the copy
     std::optional<std::uint32_t> best{};  // the least loaded miner so far
     double least = HUGE_VAL;              // its shards per stake, with the copy
   };
@@ -67,6 +70,7 @@ class BalancedDraw {
   [[nodiscard]] double least_load_with(std::size_t node, double shards) const;
   void find_least_loaded(std::size_t node, Search& search) const;
 
+  double maximum_share_;
   std::vector<MinerState> miners_;
   std::vector<Group> groups_;
   WeightTree group_stakes_{1};  // [groups] the total stake of each
@@ -79,6 +83,7 @@ class BalancedDraw {
   std::vector<std::uint64_t> sizes_;   // the copies' numbers of shards, distinct and falling
   std::vector<std::uint32_t> loaded_;  // the miners that have a copy
   double shards_per_stake_ = 0;        // A miner's share of the batch is its stake times this.
+  double max_load_ = HUGE_VAL;         // the shards that the cap allows a miner
 };
 
 }  // namespace stakemine::protocol

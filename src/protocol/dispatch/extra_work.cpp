@@ -18,12 +18,12 @@
 namespace stakemine::protocol {
 
 std::uint64_t largest_piece(const ProtocolConfig& protocol, const Verification* rule,
-                            std::span<const std::uint64_t> stakes, std::uint64_t shards) {
+                            std::span<const std::uint64_t> stakes, std::uint64_t shards, double maximum_share) {
   constexpr double kRounding = 1 - 1e-9;  // A rounding error must not raise a whole number to the next one.
   const bool checks_pieces = checker_draw(protocol, rule, stakes.size()) == CheckerDraw::pieces;
   if (!checks_pieces) return shards;
   const auto checker_stake =
-      static_cast<double>(least_stake_of_checker({stakes.begin(), stakes.end()}, rule->most_updates()));
+      static_cast<double>(least_stake_of_checker({stakes.begin(), stakes.end()}, rule->most_updates(), maximum_share));
   if (checker_stake == 0) return shards;
   double total_stake = 0;
   for (const std::uint64_t stake : stakes) total_stake += static_cast<double>(stake);
@@ -40,7 +40,8 @@ std::uint64_t ExtraWork::largest_piece_among(std::span<const MinerIndex> miners)
   const stake::CappedStakes capped = parts_.capped_stakes(miners);
   std::vector<std::uint64_t> stakes;
   for (const MinerIndex miner : miners) stakes.push_back(capped[miner]);
-  return largest_piece(parts_.setup.protocol, parts_.setup.verification, stakes, parts_.workload.shards());
+  return largest_piece(parts_.setup.protocol, parts_.setup.verification, stakes, parts_.workload.shards(),
+                       stake::cap_on_extra_work(parts_.setup.stake_weighting));
 }
 
 ShardRange ExtraWork::cut_front(ShardRange& rest, std::uint64_t most) const {

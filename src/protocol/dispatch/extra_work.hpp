@@ -24,8 +24,10 @@ struct RunParts;
 /// Returns the maximum number of shards in one result, so that the smallest checker can repeat it. Returns `shards`,
 /// which is the round's total, if results need not be cut.
 /// \param rule may be null. \param stakes has the stakes of the miners that work.
+/// \param maximum_share is the cap on a checker's share; 1: none.
 [[nodiscard]] std::uint64_t largest_piece(const ProtocolConfig& protocol, const Verification* rule,
-                                          std::span<const std::uint64_t> stakes, std::uint64_t shards);
+                                          std::span<const std::uint64_t> stakes, std::uint64_t shards,
+                                          double maximum_share);
 
 /// A miner's *allocation* is the whole number of shards that it gets first, and its *quota* is the exact, fractional
 /// number to which its weight entitles it. Only the coordinator's thread may use this class.

@@ -37,4 +37,10 @@ class CappedShareWeighting final : public Weighting {
   return dynamic_cast<const CappedShareWeighting*>(weighting);
 }
 
+/// Returns the cap that governs checks and retries: that of "capped_share", and 1 for any other weighting or null.
+[[nodiscard]] inline double cap_on_extra_work(const Weighting* weighting) {
+  const CappedShareWeighting* const cap = as_capped_share(weighting);
+  return cap == nullptr ? 1 : cap->maximum_share();
+}
+
 }  // namespace stakemine::stake
