@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """A cap holds for checks in pieces, and its warning is for real excesses. Usage: caps_test.py PROGRAM"""
 
+import json
 import sys
 import unittest
+from pathlib import Path
 from typing import Any
 
 from whole_run import WholeRun
@@ -34,6 +36,22 @@ class ChecksInPieces(unittest.TestCase):
                 # The allocation may round up by one shard.
                 self.assertLessEqual(max(rewards) / sum(rewards), cap + 1 / 4000)
                 self.assertEqual(cap_warnings(result), [])
+
+
+class FailuresOfOthers(unittest.TestCase):
+    def test_a_miner_exceeds_the_cap_only_if_it_gets_their_pay(self) -> None:
+        miners = [{"stake": 100}, {"count": 5}, {"name": "offline", "count": 2}]
+        faults = {"churn": [{"type": "window", "groups": ["offline"]}]}
+        # The largest miner has 30 % of the shards, and 20 % are lost. Pay by weight keeps their part of the emission.
+        for reward, warnings in (("weight", 0), ("work", 1)):
+            result = run(miners, 0.3, faults=faults, protocol={"deadline": 1000}, incentives={"reward": reward})
+            rewards = result.column("miners", "reward")
+            self.assertAlmostEqual(rewards[0] / sum(rewards), 0.3 / 0.8, delta=0.001)
+            self.assertEqual(len(cap_warnings(result)), warnings)
+
+    def test_the_shipped_network_of_gonka_keeps_its_cap(self) -> None:
+        config = json.loads((Path(__file__).resolve().parents[2] / "configs/networks/gonka.json").read_text())
+        self.assertEqual(cap_warnings(WholeRun(PROGRAM, config)), [])
 
 
 if __name__ == "__main__":

@@ -64,6 +64,7 @@ class CapExcess {
   [[nodiscard]] std::string warning() const {
     if (!exceeds(done_, cap_) && !exceeds(pay_, cap_)) return {};
     if (!exceeds(weight_, cap_) && is_within_rounding()) return {};
+    if (gains_nothing_from_failures()) return {};
     const std::string known_causes = causes();
     return fmt::format("one miner has {}, although /allocation/weighting/maximum_share is {:.3g} %{}", shares_text(),
                        100 * cap_, known_causes.empty() ? "; the cause is not known" : ", because " + known_causes);
@@ -76,6 +77,18 @@ class CapExcess {
     constexpr double kRoundedShards = 2;  // in the whole run
     return (done_ - cap_) * total_of(run_.shards_done) <= kRoundedShards &&
            (pay_ - cap_) * total_of(run_.shards) <= kRoundedShards;
+  }
+
+  // If others fail, a miner has a larger share of the work that is done. The cap still holds if it has got neither
+  // their shards nor their pay.
+  [[nodiscard]] bool gains_nothing_from_failures() const {
+    const double all_shards = total_of(run_.shards_done) + run_.totals["lost_shards"].sum.value();
+    const double of_all_shards = done_ * total_of(run_.shards_done) / std::max(1.0, all_shards);
+    const double unpaid =
+        std::max(0.0, static_cast<double>(run_.ledger.emitted) - static_cast<double>(run_.flows.paid));
+    const double of_all_pay = pay_ * total_of(run_.rewards) / std::max(1.0, total_of(run_.rewards) + unpaid);
+    const double assigned = share_of_miner(run_.shards, miner_);
+    return !exceeds(assigned, cap_) && !exceeds(of_all_shards, cap_) && !exceeds(of_all_pay, cap_);
   }
 
   [[nodiscard]] std::string shares_text() const {
