@@ -20,6 +20,7 @@
 #include "commands.hpp"
 #include "core/normal_path.hpp"
 #include "core/printable.hpp"
+#include "experiment/config/old_formats.hpp"
 #include "members.hpp"
 #include "python_work.hpp"
 #include "strategies.hpp"
@@ -296,6 +297,8 @@ PYBIND11_MODULE(_core, module) {
   module.attr("most_runs") = study::kMostTrials;
   module.def("count_miners", &count_miners);
   module.def("files_of", &files_of);
+  module.def("config_text",
+             [](const std::string& file) { return config::to_json(experiment::parse_config_file(file)); });
   module.def("find_config", [](const std::string& name, const std::string& installed) {
     return config::find_config(name, config::shipped_folder(installed));
   });

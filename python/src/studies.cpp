@@ -10,6 +10,7 @@
 #include "stakemine/report/sweep_job.hpp"
 #include "stakemine/report/whatif_job.hpp"
 
+#include "experiment/config/old_formats.hpp"
 #include "study_call.hpp"
 
 #include <cstdint>
@@ -209,7 +210,7 @@ py::dict ask_what_if(const py::dict& given, const py::object& request,
   report::WhatIfQuestion question;
   question.file = request.attr("file").cast<std::string>();
   question.config = question.file.empty() ? config::parse_json(request.attr("text").cast<std::string>(), "")
-                                          : config::parse_json_file(question.file);
+                                          : experiment::parse_config_file(question.file);
   for (const config::Override& change : overrides_in(request.attr("changes")))
     config::apply_override(question.config, change);
   for (const auto& [pointer, values] : controls) question.controls.push_back({pointer, values_at(pointer, values)});

@@ -267,7 +267,7 @@ def load(path):
             return [absolute(item) for item in value]
         return files.get(value, value) if isinstance(value, str) else value
 
-    return absolute(json.loads(pathlib.Path(file).read_bytes()))
+    return absolute(json.loads(_core.config_text(file)))
 
 
 def open(directory):

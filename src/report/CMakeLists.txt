@@ -72,6 +72,7 @@ stakemine_module(NAME report
     job/profile_job.cpp
     job/run_files.cpp
     job/run_job.cpp
+    job/repeated_run.cpp
     job/run_place.cpp
     job/same_ranks.cpp
     job/scale_advice.cpp

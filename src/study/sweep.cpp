@@ -13,6 +13,7 @@
 #include "experiment/config/changed_in_code.hpp"
 #include "experiment/config/fixed_defaults.hpp"
 #include "experiment/config/identity_text.hpp"
+#include "experiment/config/old_formats.hpp"
 #include "experiment/config/reference_speed.hpp"
 #include "study/old_identity.hpp"
 #include "study/runs/recorded_counts.hpp"
@@ -84,7 +85,7 @@ config::Value without_memory_limit(config::Value base) {
 
 }  // namespace
 
-Sweep::Sweep(SweepConfig config) : Sweep(config, config::parse_json_file(config.base.path)) {}
+Sweep::Sweep(SweepConfig config) : Sweep(config, experiment::parse_config_file(config.base.path)) {}
 
 Sweep::Sweep(SweepConfig config, config::Value base) : Sweep(std::move(config), std::move(base), {}) {}
 

@@ -4,6 +4,8 @@
 #include "stakemine/report/whatif_job.hpp"
 #include "stakemine/terminal.hpp"
 
+#include "experiment/config/old_formats.hpp"
+
 namespace stakemine::tools {
 
 int whatif_command(const WhatIfArguments& arguments) {
@@ -12,7 +14,7 @@ int whatif_command(const WhatIfArguments& arguments) {
   question.target_accuracy = arguments.target;
   question.seeds = arguments.seeds;
   for (const std::string& text : arguments.vary) question.controls.push_back(report::WhatIfControl::parse(text));
-  question.config = config::parse_json_file(arguments.config);
+  question.config = experiment::parse_config_file(arguments.config);
   for (const config::Override& change : parse_overrides(arguments.sets))
     config::apply_override(question.config, change);
   StudyTerminal terminal{{.out = arguments.out, .command_line = arguments.command_line}, stderr};

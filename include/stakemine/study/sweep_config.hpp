@@ -62,6 +62,8 @@ struct SweepConfig {
   std::optional<std::vector<std::string>> require{};
   std::optional<std::string> least{}, most{};
   std::optional<bool> new_seeds{};  ///< whether a sweep measures its recommendation again; absent: yes
+  /// Not part of the document: whether a release before 0.16.0 ran the cells, which then get the defaults of that time.
+  bool has_old_defaults = false;
 
   [[nodiscard]] bool has_goal() const { return least || most; }
   static const config::ObjectDescription& description();

@@ -4,6 +4,7 @@
 #include "stakemine/adversary/behaviors.hpp"
 #include "stakemine/config/description.hpp"
 #include "stakemine/config/distributions.hpp"
+#include "stakemine/config/json.hpp"
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/ids.hpp"
@@ -19,6 +20,7 @@
 #include "experiment/config/joined_files.hpp"
 #include "experiment/config/listed_values.hpp"
 #include "experiment/config/node_table.hpp"
+#include "experiment/config/old_formats.hpp"
 #include "experiment/config/own_work_reading.hpp"
 #include "experiment/config/protocol_defaults.hpp"
 #include "experiment/config/rare_quantity_codec.hpp"
@@ -399,6 +401,10 @@ std::uint64_t ExperimentConfig::members_of(std::string_view group) const {
 
 ExperimentConfig read_config(const std::string& file, const std::vector<config::Override>& overrides,
                              SectionCheck check) {
+  if (has_old_defaults(file)) {
+    const std::string text = config::to_json(parse_config_file(file), config::Layout::indented);
+    return read_config_text(text, file, std::filesystem::path{file}.parent_path(), overrides, check);
+  }
   const auto read_changed = [&](const std::vector<config::Override>& changes, bool& can_repeat) {
     const auto read = [&](ExperimentConfig& config, config::Reader& reader) {
       config::read_document_file(file, changes, ExperimentConfig::description(), &config, reader);

@@ -14,6 +14,7 @@
 #include "report/answer/findings_of.hpp"
 #include "report/answer/key_columns.hpp"
 #include "report/answer/run_topics.hpp"
+#include "report/store/old_formats.hpp"
 #include "study/judge/figure_estimate.hpp"
 #include "report/store/implied_defaults.hpp"
 #include "report/store/old_formats.hpp"
@@ -184,7 +185,7 @@ void add_differing_columns(const std::vector<StoredRun>& runs, const std::vector
 study::RunFacts facts_of_stored_run(const StoredRun& run) try {
   if (run.config_text.empty()) return {};
   const experiment::ExperimentConfig config =
-      experiment::read_config_text(run.config_text, "config.json", run.directory);
+      experiment::read_config_text(current_config_text(run), "config.json", run.directory);
   // A run's folder does not say which faults have struck.
   return study::facts_in(study::facts_to_store({}, config, run.result, experiment::no_strikes(config)));
 } catch (const UserError&) {

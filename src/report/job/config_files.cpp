@@ -11,6 +11,7 @@
 #include "stakemine/study/sweep.hpp"
 
 #include "experiment/config/changed_in_code.hpp"
+#include "experiment/config/old_formats.hpp"
 #include "report/answer/goal.hpp"
 #include "report/job/work_metric_names.hpp"
 #include "report/store/implied_defaults.hpp"
@@ -128,6 +129,8 @@ std::vector<config::Explanation> explain(const ConfigInput& input) {
   const config::Value resolved = resolved_values(input, kind);
   config::Value given =
       input.text.empty() ? config::parse_json_file(input.file) : config::parse_json(input.text, input.file);
+  if (kind == ConfigKind::network && experiment::has_old_defaults(input.file))
+    given = experiment::with_old_defaults(std::move(given));
   for (const config::Override& change : input.overrides) config::apply_override(given, change);
   return config::explain(document_of(kind).root, resolved, given);
 }

@@ -14,6 +14,7 @@
 #include "experiment/config/changed_in_code.hpp"
 #include "experiment/config/fixed_defaults.hpp"
 #include "experiment/config/identity_text.hpp"
+#include "experiment/config/old_formats.hpp"
 #include "experiment/config/reference_speed.hpp"
 #include "experiment/run/simulate_as_is.hpp"
 #include "experiment/summary/equal_miners.hpp"
@@ -91,8 +92,8 @@ config::Value document_of_network(const ConfigInput& network) {
   if (network.kind() != ConfigKind::network)
     throw UserError(fmt::format("{}: is a sweep or a stress test; expected the config of a network", network.file));
   if (network.network != nullptr) return {};
-  config::Value document =
-      network.text.empty() ? config::parse_json_file(network.file) : config::parse_json(network.text, network.file);
+  config::Value document = network.text.empty() ? experiment::parse_config_file(network.file)
+                                                : config::parse_json(network.text, network.file);
   if (!document.is_object())
     throw UserError(fmt::format("{}: found {}; expected an object", network.file, document.kind()));
   for (const config::Override& change : network.overrides) config::apply_override(document, change);

@@ -24,6 +24,7 @@
 #include "experiment/resources/slow_parts.hpp"
 #include "experiment/run/wall_run.hpp"
 #include "report/job/failed_write.hpp"
+#include "report/job/repeated_run.hpp"
 #include "report/job/same_ranks.hpp"
 #include "report/store/fill_folder.hpp"
 #include "report/store/history_file.hpp"
@@ -180,6 +181,8 @@ RunJobResult RunJob::run(std::stop_token stop) try {
       throw UserError(fmt::format("{}: repeat the command to compute the run again", job.target.string()));
     job.result = simulate();
   }
+  if (const std::string line = describe_failed_repeat(state.config, job.result.summary); !line.empty())
+    state.notify(line);
   const bool interrupted = job.result.summary.interrupted;
   job.has_checkpoints = interrupted && experiment::Checkpoints::exist_in(state.place->checkpoints);
   const char* const remedy = engine::worker_count(state.config.runtime.threads) > 1

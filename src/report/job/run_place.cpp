@@ -13,6 +13,8 @@
 
 #include "core/normal_path.hpp"
 #include "experiment/config/identity_text.hpp"
+#include "experiment/config/old_formats.hpp"
+#include "experiment/summary/assumed_values.hpp"
 #include "report/store/old_formats.hpp"
 #include "report/store/replacing.hpp"
 #include "report/store/unfinished_run.hpp"
@@ -59,15 +61,19 @@ bool is_moved_input(const ConfigDifference& field, const config::NamedFile& inpu
          field.values[1] == config::to_json(full_path(input.file.path).string());
 }
 
-// Threads and the memory limit change no result, nor does the place of inputs whose content is the same.
+// Threads and the memory limit change no result, nor does the place of inputs whose content is the same. An
+// unchanged file is still that of the run if a release has changed a default.
 bool is_run_of(const StoredRun& stored, const experiment::ExperimentConfig& config, std::string_view changed_input) {
   const config::Value before =
       config::parse_json(current_config_text(stored), (stored.directory / "config.json").string());
   const config::Value now = config::parse_json(experiment::resolved_text(config), config.file);
   const config::Value unbound = config::parse_json(experiment::text_without_bound_arguments(config), config.file);
   const std::vector<ConfigDifference> bound = config_differences({&unbound, &now});
+  const bool has_old_defaults = experiment::had_old_defaults(stored.manifest.results_version);
   return std::ranges::all_of(config_differences({&before, &now}), [&](const ConfigDifference& field) {
     if (field.pointer == "/task/model/checksum") return is_older_module_checksum(field.values[0], field.values[1]);
+    if (has_old_defaults && experiment::has_new_default(field.pointer) && !experiment::is_written(config, field.pointer))
+      return true;
     const auto is_moved = [&](const config::NamedFile& input) { return is_moved_input(field, input); };
     return field.pointer == "/runtime/threads" || field.pointer == "/runtime/memory_limit" ||
            std::ranges::count(bound, field.pointer, &ConfigDifference::pointer) > 0 ||

@@ -8,6 +8,7 @@
 #include "stakemine/report/stored_run.hpp"
 
 #include "core/normal_path.hpp"
+#include "experiment/config/old_formats.hpp"
 #include "report/store/findings_name.hpp"
 #include "report/store/stored_summary.hpp"
 #include "study/old_identity.hpp"
@@ -50,9 +51,15 @@ fs::path present_path_of_base(const fs::path& definition, const config::Value& b
                                                                                        : folder / kStoredBaseName;
 }
 
+study::SweepConfig read_definition(const fs::path& definition, const std::vector<config::Override>& changes) {
+  study::SweepConfig sweep = study::read_sweep_config(definition, changes);
+  sweep.has_old_defaults = experiment::has_old_defaults(definition);
+  return sweep;
+}
+
 study::Sweep sweep_with_stored_base(const fs::path& definition, const fs::path& copy) {
   const config::Value base = config::parse_json_file(copy);
-  return {study::read_sweep_config(definition, {{{"base"}, present_path_of_base(definition, base).string()}}), base};
+  return {read_definition(definition, {{{"base"}, present_path_of_base(definition, base).string()}}), base};
 }
 
 experiment::ExperimentConfig config_with_seed_of(const config::Value& base, std::vector<config::Override> changes) {
@@ -79,7 +86,7 @@ study::Sweep read_stored_sweep(const fs::path& definition) {
   const fs::path folder = definition.parent_path(), copy = folder / kStoredBaseName;
   const std::vector<NamedHash> stored = study::Journal::read(folder / kJournalName).identity;  // refuses a newer format
   study::Sweep sweep =
-      path_exists(copy) ? sweep_with_stored_base(definition, copy) : study::Sweep{study::read_sweep_config(definition)};
+      path_exists(copy) ? sweep_with_stored_base(definition, copy) : study::Sweep{read_definition(definition, {})};
   // The identity of a sweep with objects of Python on an axis does not follow from its files.
   if (text_of(definition).find(config::kPythonMark) != std::string::npos) return sweep;
   const std::string base = path_exists(copy) ? copy.string() : sweep.sweep_config().base.path;

@@ -11,6 +11,7 @@
 
 #include "core/normal_path.hpp"
 #include "engine/thread_limits.hpp"
+#include "experiment/config/old_formats.hpp"
 #include "experiment/config/stop_condition.hpp"
 #include "report/answer/designs.hpp"
 #include "report/answer/goal.hpp"
@@ -42,7 +43,7 @@ namespace {
 constexpr const char* kOwnBase = "config.json";
 
 SweepOptions completed_options(SweepOptions how, const study::SweepConfig& sweep) {
-  if (!sweep.base.path.empty()) how.base = config::parse_json_file(sweep.base.path);
+  if (!sweep.base.path.empty()) how.base = experiment::parse_config_file(sweep.base.path);
   how.figures = figures_of_study(std::move(how.figures), sweep);
   return how;
 }

@@ -5,6 +5,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/study/sweep.hpp"
 
+#include "experiment/config/old_formats.hpp"
 #include "experiment/setup/listed_nodes.hpp"
 #include "study/judge/useful_work.hpp"
 
@@ -42,6 +43,7 @@ experiment::ExperimentConfig Sweep::config_with(const std::vector<config::Overri
 experiment::ExperimentConfig Sweep::read_with_changes(const std::vector<config::Override>& of_axes) const {
   config::Value document = base_;
   for (const config::Override& change : of_axes) config::apply_override(document, change);
+  if (config_.has_old_defaults) document = experiment::with_old_defaults(std::move(document));
   const std::string folder = std::filesystem::path{config_.base.path}.parent_path();
 
   // The places of a network (regions, or nodes of a graph) must follow if a group of miners or validators is resized.
@@ -52,7 +54,8 @@ experiment::ExperimentConfig Sweep::read_with_changes(const std::vector<config::
   const bool must_adapt_places = has_places && experiment::resizes_only_groups(of_axes);
   const auto read = [&] {
     if (!must_adapt_places) return experiment::read_config_value(document, config_.base.path, folder);
-    return experiment::read_config_text(config::to_json(base_), config_.base.path, folder, of_axes);
+    const config::Value base = config_.has_old_defaults ? experiment::with_old_defaults(base_) : base_;
+    return experiment::read_config_text(config::to_json(base), config_.base.path, folder, of_axes);
   };
   experiment::ExperimentConfig made = read();
   if (!attack_baselines_) made.report.attack_baselines = false;

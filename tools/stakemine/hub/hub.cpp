@@ -13,6 +13,8 @@
 #include "stakemine/report/json_members.hpp"
 #include "stakemine/report/whatif.hpp"
 
+#include "experiment/config/old_formats.hpp"
+
 #include <algorithm>
 #include <charconv>
 #include <functional>
@@ -218,6 +220,8 @@ Response Hub::config_of(const std::string& run) const {
     if (!file) return error_response(404, "there is no such run");
     if (file->bytes() > kMostBytes) return error_response(413, kTooLarge);
     config = config::parse_json(file->text(), "config");
+    if (experiment::has_old_defaults(root_ / run / "config.json"))
+      config = experiment::with_old_defaults(std::move(config));
     if (file->bytes() > kMostBodyBytes) {
       omit_defaults_of_groups(config);
       if (!fits_in_request(config)) return error_response(413, kTooLarge);

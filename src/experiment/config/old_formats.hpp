@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Releases before 0.16.0 had other defaults. A config that they have stored gets the values that it ran with.
+#pragma once
+
+#include "stakemine/config/value.hpp"
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace stakemine::experiment {
+
+/// Whether the release with this version of results had the old defaults.
+[[nodiscard]] bool had_old_defaults(std::uint64_t results_version);
+
+/// Whether such a release has stored this file. A config has no version, so the manifest beside it must list it.
+[[nodiscard]] bool has_old_defaults(const std::string& file);
+
+/// Writes the old value of each default that has changed, and removes the keys that are gone.
+/// \param document a resolved config, or a user's config, as a sweep stores its base.
+[[nodiscard]] config::Value with_old_defaults(config::Value document);
+
+/// Parses the config of a network, and migrates it if it has the old defaults. \throws UserError
+[[nodiscard]] config::Value parse_config_file(const std::string& file);
+
+/// Whether with_old_defaults() may write this field, or a section that contains it.
+[[nodiscard]] bool has_new_default(std::string_view pointer);
+
+}  // namespace stakemine::experiment
