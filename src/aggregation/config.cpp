@@ -41,6 +41,15 @@ double share_tolerated_with_steps(const AggregationConfig& config, const Aggrega
   return std::min(kMargin * rule.hostile_limit(), rule.tolerated_share(updates)) / growth;
 }
 
+bool assumes_share(const void* section) {
+  return static_cast<const AggregationConfig*>(section)->share_is_assumed;
+}
+
+bool assumes_weighting(const void* section) {
+  const auto& config = *static_cast<const AggregationConfig*>(section);
+  return config.weighting == config.assumed_weighting;
+}
+
 }  // namespace
 
 std::span<const std::pair<std::string_view, WeightSource>> enum_names(WeightSource) {
@@ -66,13 +75,14 @@ const config::ObjectDescription& AggregationConfig::description() {
                  "searches through subsets of the updates, so its default is the largest share for which this search "
                  "is still affordable. With the step `bucketing`, one attacker spoils a whole bucket. If "
                  "`trimmed_mean` follows this step, the default is therefore at most 40 % divided by `size`.",
-                 {.dimension = config::Dimension::share, .range = config::half_open_range(0, 1)})
+                 {.dimension = config::Dimension::share, .range = config::half_open_range(0, 1), .is_assumed = assumes_share})
           .field("pre", &AggregationConfig::pre,
                  "Steps that change the updates before the rule combines them, in this order.")
           .field("weighting", &AggregationConfig::weighting,
                  "What determines an update's aggregation weight. samples: rows of data. Default: samples. If "
                  "miners hold the data and any of their groups has a \"stake\": stake, or equal if the clients of a "
-                 "round are drawn by stake.")
+                 "round are drawn by stake.",
+                 {.is_assumed = assumes_weighting})
           .check(check_order_of_steps)
           .check([](const AggregationConfig& config, const config::ReportError& report_error) {
             if (!config.byzantine_share) return;

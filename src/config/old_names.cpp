@@ -83,6 +83,7 @@ bool is_old_key(const ObjectDescription& description, std::string_view key) {
 
 bool is_written(const ObjectDescription& description, const Field& field, const void* object) {
   if (!field.present(object)) return false;
+  if (const auto is_assumed = field.options().is_assumed; is_assumed != nullptr && is_assumed(object)) return false;
   return !field.options().is_deprecated || !field.present(description.defaults()) ||
          json_of_field(field, object) != json_of_field(field, description.defaults());
 }

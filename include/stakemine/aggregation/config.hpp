@@ -30,6 +30,8 @@ struct AggregationConfig {
 
   /// Not a field of the document: whether assume_hostile_share() has set byzantine_share.
   bool share_is_assumed = false;
+  /// Not a field: the value that reading has given to `weighting`, if the config has none.
+  std::optional<WeightSource> assumed_weighting{};
 
   static const config::ObjectDescription& description();
 

@@ -58,6 +58,8 @@ struct FieldOptions {
   bool is_deprecated = false;
   Relief relief = {};
   bool may_follow_stake = false;  ///< whether a quantity may have the distribution "by_stake"
+  /// Whether the value in this struct was not given, but follows from other keys. The resolved config then omits it.
+  bool (*is_assumed)(const void* object) = nullptr;
 };
 
 class FamilyBase;

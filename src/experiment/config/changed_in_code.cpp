@@ -28,7 +28,7 @@ constexpr std::string_view kMistakeMark = " (set in code; a file would be refuse
 std::uint64_t hash_of_group(const MinerGroup& group) {
   const auto& [name, count, share, identities, stake, speed, cores, background, slowdown, latency, bandwidth, upload,
                download, behavior, work_cost, whitewash, first_member, rows, capacity, confirmed, machines, table,
-               shuffle, miner_hour] = group;
+               shuffle, miner_hour, stake_is_assumed] = group;
   bool is_plain = !share && !shuffle && !miner_hour && table == nullptr && !capacity.get() && !confirmed.get() &&
                   slowdown.options() == MinerGroup::no_slowdown().options() &&
                   behavior.options() == MinerGroup::honest().options();

@@ -67,18 +67,30 @@ void check_group(const MinerGroup& group, const ReportError& report_error) {
   check_lengths_of_lists(group, report_error);
 }
 
+bool lacks_stake(const void* group) {
+  return !static_cast<const MinerGroup*>(group)->has_stake();
+}
+
+// This is decided once, so that it stays if a run for comparison gives some miners a stake.
+std::optional<aggregation::WeightSource> weighting_to_assume(const ExperimentConfig& config) {
+  if (config.exchange.is_gossip()) return aggregation::WeightSource::equal;  // Groups average their members' models.
+  const bool has_stakes = std::ranges::any_of(config.miners, &MinerGroup::has_stake);
+  if (!has_stakes && config.task.make()->miners_hold_data()) return aggregation::WeightSource::samples;
+  return std::nullopt;
+}
+
 }  // namespace
 
 void complete(ExperimentConfig& config, config::Reader& reader) {
-  if (!config.aggregation.weighting && config.exchange.is_gossip())
-    config.aggregation.weighting = aggregation::WeightSource::equal;  // groups average their members' models
-  // Miners that hold the data and have no stakes count by rows. This must be stored, because all groups get a stake.
-  const bool has_stakes =
-      std::ranges::any_of(config.miners, [](const MinerGroup& group) { return group.stake.has_value(); });
-  if (!config.aggregation.weighting && !has_stakes && config.task.make()->miners_hold_data())
-    config.aggregation.weighting = aggregation::WeightSource::samples;
-  for (MinerGroup& group : config.miners)
-    if (!group.stake) group.stake = 1;
+  if (!config.aggregation.weighting) {
+    config.aggregation.assumed_weighting = weighting_to_assume(config);
+    config.aggregation.weighting = config.aggregation.assumed_weighting;
+  }
+  for (MinerGroup& group : config.miners) {
+    if (group.stake) continue;
+    group.stake = 1;
+    group.stake_is_assumed = true;
+  }
   divide_rows(config, reader);
   std::size_t delegators = 0;
   for (incentive::DelegationConfig& delegation : config.incentives.delegation)
@@ -240,7 +252,7 @@ const config::ObjectDescription& MinerGroup::description() {
           .field("stake", &MinerGroup::stake,
                  "Stake of each, in tokens. Default: 1. If miners hold the data and a group has this field, updates "
                  "count by stake.",
-                 {.range = config::at_least(0)})
+                 {.range = config::at_least(0), .is_assumed = lacks_stake})
           .field("speed", &MinerGroup::speed,
                  "Computing speed of each core."
                  R"( Example: "miners": [{"speed": "300 Tflop/s" /* no GPU is known by name */}])",
@@ -439,10 +451,8 @@ ExperimentConfig edit_config(const ExperimentConfig& config, const std::vector<c
   if (const auto indexed = indexed_edits(config, edits)) return edit_config(config, *indexed);
   ExperimentConfig rest = config;
   if (std::exchange(rest.aggregation.share_is_assumed, false)) rest.aggregation.byzantine_share.reset();
-  // complete() never assumes equal weights if miners hold the data. What it assumes is kept only if they still do.
-  std::optional<aggregation::WeightSource> assumed;
-  if (config.task.make()->miners_hold_data() && config.aggregation.weighting != aggregation::WeightSource::equal)
-    assumed = std::exchange(rest.aggregation.weighting, std::nullopt);
+  const std::optional<aggregation::WeightSource> assumed = std::exchange(rest.aggregation.assumed_weighting, {});
+  if (assumed == rest.aggregation.weighting) rest.aggregation.weighting.reset();
   const auto read = [&](ExperimentConfig& edited, config::Reader& reader) {
     for (const auto& section : ExperimentConfig::description().fields()) {
       const auto changes_it = [&](const config::Override& edit) { return edit.path.front() == section->name(); };
@@ -450,7 +460,9 @@ ExperimentConfig edit_config(const ExperimentConfig& config, const std::vector<c
         reader.already_read.push_back(section->name());
     }
     config::read_document_again(&rest, edits, ExperimentConfig::description(), &edited, reader);
-    if (reader.error_count() == 0 && !edited.aggregation.weighting && !edited.exchange.is_gossip() &&
+    if (reader.error_count() > 0 || edited.aggregation.weighting) return;
+    // Miners that counted by rows still do so if an edit gives some of them a stake.
+    if (assumed == aggregation::WeightSource::samples && !weighting_to_assume(edited) &&
         edited.task.make()->miners_hold_data())
       edited.aggregation.weighting = assumed;
   };

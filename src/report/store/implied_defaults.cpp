@@ -31,6 +31,21 @@ const config::Value* setting_at(const config::Value& config, const std::string& 
   return value;
 }
 
+bool has_stakes(const config::Value& config) {
+  const config::Value* const groups = config.find("miners");
+  if (groups == nullptr || !groups->is_array()) return false;
+  return std::ranges::any_of(groups->array(), [](const config::Value& group) {
+    return group.find("stake") != nullptr || setting_at(group, "/table/stake") != nullptr;
+  });
+}
+
+void imply_stakes(config::Value& config) {
+  config::Value* const groups = config.find("miners");
+  if (groups == nullptr || !groups->is_array()) return;
+  for (config::Value& group : groups->array())
+    if (group.is_object() && group.find("stake") == nullptr && group.find("table") == nullptr) group.set("stake", 1);
+}
+
 }  // namespace
 
 config::Value with_implied_defaults(config::Value config) {
@@ -54,8 +69,11 @@ config::Value with_implied_defaults(config::Value config) {
   const bool draws_by_stake =
       has("/task/training/clients_per_round") &&
       (is("/task/training/client_sampling/type", "stake") || is("/task/training/client_sampling/by", "stake"));
-  const char* const weighting_of_holders = draws_by_stake ? "equal" : "stake";
-  if (has("/aggregation/type")) imply("/aggregation/weighting", miners_hold_data ? weighting_of_holders : "samples");
+  const char* weighting = "samples";
+  if (miners_hold_data && has_stakes(config)) weighting = draws_by_stake ? "equal" : "stake";
+  if (is("/exchange/type", "gossip")) weighting = "equal";
+  if (has("/aggregation/type")) imply("/aggregation/weighting", weighting);
+  imply_stakes(config);
   if (has("/incentives") && !has("/consensus")) imply("/incentives/rounds_per_epoch", std::uint64_t{1});
   return config;
 }
