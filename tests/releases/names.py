@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Finds the names that a version of stakemine offers. tools/add_release stores them, and names_test.py compares."""
+"""Finds the names that a version of stakemine offers. names_test.py compares them with those of releases."""
 
 import ast
 import csv
@@ -7,14 +7,11 @@ import http.client
 import json
 import re
 import subprocess
-import sys
 import tempfile
 import urllib.parse
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Any
-
-import cpp_names
 
 SCHEMAS = {"config": [], "sweep": ["--sweep"], "stress": ["--stress"]}
 PAGES = ["GET /", "GET /network"]
@@ -22,7 +19,7 @@ PAGES = ["GET /", "GET /network"]
 
 def releases() -> list[Path]:
     """The folders of the recorded releases, the oldest first. As text, 0.10.0 would come before 0.2.0."""
-    folders = (folder.parent for folder in Path(__file__).resolve().parent.glob("*/names"))
+    folders = (folder.parent for folder in Path(__file__).resolve().parent.glob("*/folders"))
     return sorted(folders, key=lambda folder: [int(number) for number in folder.name.split(".")])
 
 
@@ -30,20 +27,15 @@ def output_of(program: Path, *arguments: str) -> str:
     return subprocess.run([str(program), *arguments], capture_output=True, text=True, check=True).stdout
 
 
-def config_keys(program: Path, *, everywhere: bool) -> set[str]:
-    """Keys and values, as `config/task(learning)/precision=float32`.
-
-    A part of a schema that several keys share is listed under the first of them, or else `everywhere`.
-    """
+def config_keys(program: Path) -> set[str]:
+    """Keys and values, as `config/task(learning)/precision=float32`."""
 
     def walk(node: Any, path: str, definitions: dict[str, Any], seen: set[str]) -> Iterator[str]:
         if not isinstance(node, dict):
             return
         name = node.get("$ref", "").rpartition("/")[2]
         if name and name not in seen:
-            if not everywhere:
-                seen.add(name)
-            yield from walk(definitions[name], path, definitions, seen | {name} if everywhere else seen)
+            yield from walk(definitions[name], path, definitions, seen | {name})
         for value in node.get("enum", []):
             yield f"{path}={value}"
         if node.get("deprecated"):  # The schema has the values of an old key only in its description.
@@ -80,11 +72,6 @@ def commands(program: Path) -> set[str]:
         topics = re.findall(r"^  (\w+)  ", text.partition("Topics:")[2].partition("Usage:")[0], re.MULTILINE)
         names.update([command], (f"{command} {word}" for word in flags(text) + topics))
     return names
-
-
-def documented_routes(source: Path) -> set[str]:
-    text = "".join(page.read_text() for page in source.rglob("*.md"))
-    return {*PAGES, *re.findall(r"`((?:GET|POST|PUT|DELETE) /[\w/.-]*)", text)}
 
 
 def answered_routes(program: Path, routes: Iterable[str]) -> set[str]:
@@ -176,25 +163,3 @@ def python_names(source: Path) -> set[str]:
             public.update(ast.literal_eval(node.value))
     definitions = [node for node in nodes if isinstance(node, (ast.FunctionDef, ast.ClassDef)) and node.name in public]
     return public.union(*(describe(node, node.name) for node in definitions))
-
-
-def write_lists(program: Path, source: Path, release: Path) -> None:
-    cpp, enumerators = cpp_names.offered(source, headers(source))
-    lists = {
-        "keys": config_keys(program, everywhere=False),
-        "commands": commands(program),
-        "routes": answered_routes(program, documented_routes(source)),
-        "columns": columns(release / "folders"),
-        "headers": headers(source),
-        "cpp": cpp_names.lines_of(cpp),
-        "enumerators": cpp_names.lines_of(enumerators),
-        "targets": cmake_targets(program.parents[2]),
-        "python": python_names(source),
-    }
-    (release / "names").mkdir(exist_ok=True)
-    for kind, names in lists.items():
-        (release / "names" / f"{kind}.txt").write_text("".join(f"{name}\n" for name in sorted(names)))
-
-
-if __name__ == "__main__":
-    write_lists(*map(Path, sys.argv[1:]))

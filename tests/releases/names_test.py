@@ -3,6 +3,7 @@
 
 import json
 import pathlib
+import re
 import shutil
 import sys
 import tempfile
@@ -14,11 +15,14 @@ import write_folders
 PROGRAM = pathlib.Path(sys.argv.pop(1)).resolve()
 HERE = pathlib.Path(__file__).resolve().parent
 SOURCE = HERE.parents[1]
-RELEASES = names.releases()
+RELEASES = [release for release in names.releases() if (release / "names").exists()]
+# docs/reference/upgrading.md has the step for each of these keys.
+REMOVED = re.compile(r"/(client_draw|scale_rating_deadline)\b")
 
 
 def listed(release, kind):
-    return set((release / "names" / f"{kind}.txt").read_text().splitlines())
+    lines = (release / "names" / f"{kind}.txt").read_text().splitlines()
+    return {name for name in lines if not REMOVED.search(name)}
 
 
 class Names(unittest.TestCase):
@@ -31,7 +35,7 @@ class Names(unittest.TestCase):
                 self.assertEqual(sorted(listed(release, kind) - offered), [], f"these {kind} have disappeared")
 
     def test_config_keys_and_values(self):
-        self.check("keys", names.config_keys(PROGRAM, everywhere=True))
+        self.check("keys", names.config_keys(PROGRAM))
 
     def test_commands_and_flags(self):
         self.check("commands", names.commands(PROGRAM))

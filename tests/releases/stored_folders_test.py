@@ -24,7 +24,7 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 
 from names import releases  # noqa: E402
 from needs import skip_without  # noqa: E402
-from write_folders import CUTS, PLANS, STUDIES  # noqa: E402
+from write_folders import CUTS, PLAIN, PLANS, STUDIES  # noqa: E402
 
 PROGRAM = sys.argv.pop(1)
 RELEASES = [release / "folders" for release in releases()]
@@ -52,6 +52,7 @@ NAMES_BY_CHANCE = {("findings.json", topic) for topic in ("cpu", "length", "unch
     ("summary.json", f"/cells/*/course/*/{key}") for key in ("elapsed_s", "messages_a_second")
 }
 OTHER_MATH = "was computed with another math library"
+NOT_REPEATED = "cannot be repeated"
 
 
 def stakemine(*arguments, status=0):
@@ -173,7 +174,9 @@ class Release:
     def test_stored_configs_run_as_before(self):
         for name in ["run", "model"]:
             with self.subTest(name):
-                stakemine("run", f"{name}/config.json", "--out", f"{name}-again")
+                messages = stakemine("run", f"{name}/config.json", "--out", f"{name}-again").stderr
+                digests = {read_json(f"{folder}/summary.json")["digest"] for folder in (name, f"{name}-again")}
+                self.assertEqual(NOT_REPEATED in messages, len(digests) == 2 and not self.has_same_version)
                 before, now = read_rows(f"{name}/rounds.csv"), read_rows(f"{name}-again/rounds.csv")
                 corrected = CORRECTED / f"{self.folders.parent.name}-{name}.csv"
                 if IS_UPDATING:
@@ -201,7 +204,7 @@ class Release:
     def test_a_stored_model_predicts_the_same(self):
         if not os.path.exists("model/model.json"):
             self.skipTest("this release stored no models")
-        stakemine("run", "model.json", "--out", "again")
+        stakemine("run", "model/config.json", "--out", "again")
         stored = stakemine("predict", "model", "rows.csv").stdout
         self.assertEqual(len(stored.splitlines()), 41)
         again = stakemine("predict", "again", "rows.csv").stdout
@@ -363,8 +366,55 @@ class ReleaseWithAllStudies(ReleaseWithPlans):
                     self.assertTrue((kept / "trials.journal").read_bytes().startswith(journal))
 
 
+class ReleaseWithPlainRuns(ReleaseWithAllStudies):
+    def times_of(self, folder):
+        return [row["virtual_time_s"] for row in read_rows(f"{folder}/rounds.csv")]
+
+    def test_plain_runs_keep_the_defaults_that_they_ran_with(self):
+        for name in (f"plain-{kind}" for kind in PLAIN):
+            with self.subTest(name):
+                self.assert_opens(name)
+                messages = stakemine("run", f"{name}/config.json", "--out", f"{name}-again").stderr
+                if name in ("plain-audit", "plain-clients"):  # A seed draws other audits and clients.
+                    self.assertIn(NOT_REPEATED, messages)
+                    continue
+                self.assert_same_cells(read_rows(f"{name}/rounds.csv"), read_rows(f"{name}-again/rounds.csv"))
+                self.assertTrue(self.has_other_math or NOT_REPEATED not in messages, messages)
+
+    def test_the_stored_base_of_a_sweep_gets_the_same_defaults(self):
+        for name in (f"plain-{kind}" for kind in PLAIN):
+            with self.subTest(name):
+                shutil.copy(f"{name}.json", "sweep/stored-base.json")
+                shutil.copy("owners.csv", "sweep")
+                stakemine("run", "sweep/stored-base.json", "--out", f"{name}-base")
+                stakemine("run", f"{name}/config.json", "--out", f"{name}-again")
+                self.assertEqual(read_rows(f"{name}-base/rounds.csv"), read_rows(f"{name}-again/rounds.csv"))
+
+    def test_only_the_files_that_a_manifest_lists_get_the_old_defaults(self):
+        shutil.copy("plain-star.json", "plain-star/mine.json")
+        stakemine("run", "plain-star/mine.json", "--out", "mine")
+        stakemine("run", "plain-star.json", "--out", "today")
+        self.assertEqual(self.times_of("mine"), self.times_of("today"))
+        self.assertNotEqual(self.times_of("mine"), self.times_of("plain-star"))
+
+    def test_a_study_of_a_stored_config_has_its_defaults(self):
+        sweep = {"base": "plain-star/config.json", "axes": [], "repetitions": 1, "metrics": ["virtual_time_s"]}
+        pathlib.Path("of-stored.json").write_text(json.dumps(sweep))
+        stakemine("sweep", "of-stored.json", "--out", "of-stored")
+        (trial,) = read_rows("of-stored/sweep.csv")
+        self.assertTrue(are_close(trial["virtual_time_s"], self.times_of("plain-star")[-1]))
+
+    def test_a_changed_config_is_no_failed_repeat(self):
+        self.assertNotIn(NOT_REPEATED, stakemine("run", "plain-star/config.json", "--seed", "9", "--out", "9").stderr)
+
+
 for release in RELEASES:
-    kinds = (("goal-sweep", ReleaseWithAllStudies), ("field-plan", ReleaseWithPlans), ("run", Release))
+    kinds = (
+        ("plain-star", ReleaseWithPlainRuns),
+        ("goal-sweep", ReleaseWithAllStudies),
+        ("field-plan", ReleaseWithPlans),
+        ("run", Release),
+    )
     tests = next(tests for folder, tests in kinds if (release / folder).exists())
     class_name = "Release_" + release.parent.name.replace(".", "_")
     globals()[class_name] = type(class_name, (tests, unittest.TestCase), {"folders": release})
