@@ -7,6 +7,7 @@
 #include "stakemine/network/star.hpp"
 
 #include "experiment/config/leaders.hpp"
+#include "experiment/summary/assumed_values.hpp"
 
 #include <algorithm>
 #include <string_view>
@@ -51,9 +52,12 @@ bool has_chosen_hub(const ExperimentConfig& config) {
 }
 
 std::string unused_hub(const ExperimentConfig& config) {
-  if (!has_chosen_hub<network::Star>(config) && !has_chosen_hub<network::Regions>(config) &&
-      !has_chosen_hub<network::Graph>(config) && !has_chosen_hub<network::FullMesh>(config))
-    return {};
+  const bool is_unusual = has_chosen_hub<network::Star>(config) || has_chosen_hub<network::Regions>(config) ||
+                          has_chosen_hub<network::Graph>(config) || has_chosen_hub<network::FullMesh>(config);
+  // A stored config writes both keys, so the usual bandwidth counts only if the leader's link is left out.
+  const bool is_written_alone = is_written(config, "/network/hub/bandwidth") &&
+                                !is_written(config, fmt::format("{}/link", place_of_leader(config)));
+  if (!is_unusual && !is_written_alone) return {};
   return fmt::format(
       "the bandwidth of /network/hub has no effect on a leader, which uses its own link; give the validators a "
       R"("bandwidth", or set {}/link to "hub")",
