@@ -27,7 +27,7 @@ def time_s(result: WholeRun) -> float:
 
 
 def findings(result: WholeRun, topic: str) -> str:
-    return " ".join(json.dumps(entry) for entry in json.loads(result.findings)["findings"] if entry["topic"] == topic)
+    return " ".join(json.dumps(entry) for entry in json.loads(result.findings) if entry["topic"] == topic)
 
 
 class Audits(unittest.TestCase):

@@ -38,7 +38,7 @@ class IncentivesFindings {
   void fixed(const std::vector<std::string>& values) const {
     std::string list;
     for (const std::string& value : values) list += (list.empty() ? "" : ", ") + value;
-    if (!list.empty()) pass_on(labelled_lines("fixed defaults", list));
+    if (!list.empty()) pass_on(labelled_lines("fixed", "defaults for all runs: " + list));
   }
 
   // Passes on what is certain before the table of deviations is.
