@@ -10,6 +10,12 @@
 namespace stakemine::protocol {
 namespace {
 
+double taken_response_bytes(const Request& request, const engine::Responses& responses) {
+  const bool are_all_equal = request.response_bytes.size() == 1;
+  if (!are_all_equal) return static_cast<double>(response_bytes(request, responses));
+  return static_cast<double>(responses.count) * static_cast<double>(request.response_bytes.front());
+}
+
 // Adds the messages and bytes of a request that has ended to the metrics, for each direction in which they travel.
 void count_traffic(const Request& request, const engine::Responses& responses, MetricRow& metrics) {
   if (engine::requests_travel(request.travelling)) {
@@ -20,13 +26,9 @@ void count_traffic(const Request& request, const engine::Responses& responses, M
   }
   if (!engine::responses_travel(request.travelling)) return;
   metrics.add(kMessages, responses.count);
-  metrics.add(kBytes, responses.cut.partial_bytes);
-  const bool are_all_equal = request.response_bytes.size() == 1;
-  if (are_all_equal) {
-    metrics.add(kBytes, static_cast<double>(responses.count) * static_cast<double>(request.response_bytes.front()));
-  } else {
-    metrics.add(kBytes, static_cast<double>(response_bytes(request, responses)));
-  }
+  // The links may also have carried responses that were broken, or that came twice.
+  const double counted_bytes = taken_response_bytes(request, responses) + responses.cut.partial_bytes;
+  metrics.add(kBytes, std::max(counted_bytes, responses.cut.received_bytes.value_or(0)));
 }
 
 // Runs and times one step of the current stage. If the step makes a request, this stores it in the round and returns
