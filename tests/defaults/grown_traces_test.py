@@ -59,8 +59,8 @@ class GrownTraces(unittest.TestCase):
     def test_a_sweep_of_the_count_repeats_the_outages(self):
         self.write(OUTAGES)
         sweep = {"base": "a.json", "repetitions": 1, "axes": [{"pointer": "/miners/0/count", "values": [10, 100]}]}
-        (self.folder / "sweep.json").write_text(json.dumps(sweep))
-        self.call("sweep", "sweep.json", "--keep-runs", "--out=study")
+        (self.folder / "sweep.json").write_text(json.dumps(sweep | {"metrics": ["round_s"], "keep_runs": "all"}))
+        self.call("sweep", "sweep.json", "--out=study")
         runs = sorted((self.folder / "study/runs").iterdir())
         self.assertEqual(len(runs), 2)
         for run in runs:

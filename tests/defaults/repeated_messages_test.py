@@ -30,9 +30,9 @@ class RepeatedMessages(unittest.TestCase):
         lossy = run(50, 30, {"loss": {"rate": "20 %", "retransmit": {}}})
         attempts = 2 * 50 * 30 + lossy["faults"]["retransmissions"]
         self.assertEqual(lossy["bytes"], attempts * 10 * MEGABYTE)
-        # Each direction needs 40 s without losses, and 50 s with them. The two directions overlap in part.
-        self.assertGreater(lossy["round_s"], 50)
-        self.assertLess(lossy["round_s"], 105)
+        # Each direction needs 50 s instead of 40 s. No upload can begin in the first 40 s of the downloads.
+        self.assertGreater(lossy["round_s"], 90)
+        self.assertLess(lossy["round_s"], 100)
 
     def test_a_second_attempt_adds_its_timeout_and_its_transfer(self):
         # A rate just below 1 loses the first attempt by chance. It is no cut.

@@ -34,8 +34,8 @@ def run(design, faults, tcp=True, deadline=60):
     return WholeRun(PROGRAM, config)
 
 
-def partition(until):
-    return {"partitions": [{"from": 5, "until": until, "groups": ["far"]}]}
+def partition(until, groups=("far",)):
+    return {"partitions": [{"from": 5, "until": until, "groups": groups}]}
 
 
 def seconds(result):
@@ -43,14 +43,15 @@ def seconds(result):
 
 
 def lost(result):
-    return result.column("rounds", "lost_shards")[0]
+    return float(result.tables["rounds"][0].get("lost_shards", 0))
 
 
 class ShortCuts(unittest.TestCase):
     def test_a_partition_adds_its_length(self):
         for name, design in DESIGNS.items():
             with self.subTest(name):
-                cut = run(design, partition(7))
+                # Transfers that share a link end at different times, so cut them all. A ring needs two sides.
+                cut = run(design, partition(7, ["far"] if name == "ring" else ["near", "far"]))
                 self.assertAlmostEqual(seconds(cut) - seconds(run(design, {})), 2, delta=0.001)
                 self.assertEqual(cut.summary["lost_messages"], 0)
 

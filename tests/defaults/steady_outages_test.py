@@ -27,8 +27,12 @@ def run(faults, miners, seconds=1, deadline=None, seed=1, **protocol):
     return WholeRun(PROGRAM, config)
 
 
+def lost(result):
+    return result.column("rounds", "shards")[0] - result.column("rounds", "results")[0]
+
+
 def lost_share(churn, miners, seconds=1):
-    return run({"churn": [churn]}, miners, seconds).column("rounds", "lost_shards")[0] / miners
+    return lost(run({"churn": [churn]}, miners, seconds)) / miners
 
 
 def residual_tail(time, mean):
@@ -55,7 +59,7 @@ class SteadyOutages(unittest.TestCase):
     def test_a_weibull_downtime_is_under_way(self):
         # A miner is late only if it is paused at the start, and still at the deadline.
         churn = {"type": "weibull", "up": 1e6, "up_shape": 10, "down": 1e6, "down_shape": 0.5, "effect": "pause"}
-        late = run({"churn": [churn]}, self.MINERS, deadline=3e5).column("rounds", "lost_shards")[0]
+        late = lost(run({"churn": [churn]}, self.MINERS, deadline=3e5))
         self.assert_share(late / self.MINERS, residual_tail(3e5, 1e6) / 2)
 
     def test_a_new_cluster_starts_up(self):
@@ -66,8 +70,8 @@ class SteadyOutages(unittest.TestCase):
 
     def test_the_hub_can_be_down_at_the_start(self):
         outage = {"type": "exponential", "up": HOUR, "down": 1e4 * HOUR}
-        self.assertEqual(run({"hub_outage": [outage]}, 3).column("rounds", "lost_shards"), [3])
-        self.assertEqual(run({"hub_outage": [outage | {"start": "up"}]}, 3).column("rounds", "lost_shards"), [0])
+        self.assertEqual(lost(run({"hub_outage": [outage]}, 3)), 3)
+        self.assertEqual(lost(run({"hub_outage": [outage | {"start": "up"}]}, 3)), 0)
 
     def test_the_run_waits_if_nobody_is_there_at_the_start(self):
         churn = {"type": "exponential", "up": HOUR, "down": 1e4 * HOUR, "effect": "leave"}
