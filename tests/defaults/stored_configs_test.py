@@ -36,7 +36,7 @@ CHANGES = {
         JOB | {"miners": [{"count": 2, "cores": 4}], "protocol": {"dispatch": {"queue": "shared"}}},
         ["/protocol/dispatch/queue=guided"],
     ),
-    "checkers": (JOB | {"protocol": {"verification": "majority"}}, ["/protocol/pieces=true"]),
+    "checkers": (JOB | {"miners": [{"count": 6}, {"stake": 6}], "protocol": {"verification": "majority"}}, ["/protocol/pieces=true"]),
     "buffer": (
         HELD | {"protocol": {"mode": "asynchronous", "asynchronous": {}}},
         ["/aggregation/type=coordinate_median"],

@@ -45,4 +45,4 @@ class Headers(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=["cpp_names_test"])
+    unittest.main(argv=["headers_test"])

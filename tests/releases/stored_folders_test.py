@@ -47,6 +47,13 @@ CORRECTED_NAMES = {
 # The only warning of this run blamed the size of copies whose messages were lost.
 for release in ("0.6.0", "0.7.0", "0.8.0", "0.9.0"):
     CORRECTED_NAMES.setdefault((release, "run"), set()).update({("findings.json", "warning"), ("summary.json", "/warnings")})
+# Today's defaults and draws give these commands results that lack the names: no warning of TCP, no model that diverges
+# on unscaled features, and no correct update that is rejected.
+NAMES_OF_OLD_DEFAULTS = {
+    **dict.fromkeys(("field-plan", "design-plan", "goal-sweep", "advised-scale"), {("findings.json", "warning")}),
+    "model": {("findings.json", "this run")},
+    "count-plan": {("findings.json", "verification")},
+}
 # A stress test has these names only if it lasts long enough, or if the machine is busy.
 NAMES_BY_CHANCE = {("findings.json", topic) for topic in ("cpu", "length", "unchecked")} | {
     ("summary.json", f"/cells/*/course/*/{key}") for key in ("elapsed_s", "messages_a_second")
@@ -95,11 +102,11 @@ def lost_names(before, now):
     return {tuple(line.split(maxsplit=1)) for line in listed[1].splitlines()} if listed else set()
 
 
-def repeat(name):
+def repeat(name, *more):
     """Repeats the command that wrote a folder, and returns the new folder."""
     words = read_json(f"{name}/manifest.json")["command_line"][1:]
     words[words.index("--out") + 1] = f"{name}-again"
-    stakemine(*words)
+    stakemine(*words, *more)
     return f"{name}-again"
 
 
@@ -176,7 +183,8 @@ class Release:
             with self.subTest(name):
                 messages = stakemine("run", f"{name}/config.json", "--out", f"{name}-again").stderr
                 digests = {read_json(f"{folder}/summary.json")["digest"] for folder in (name, f"{name}-again")}
-                self.assertEqual(NOT_REPEATED in messages, len(digests) == 2 and not self.has_same_version)
+                if len(digests) == 2 and not self.has_same_version:
+                    self.assertIn(NOT_REPEATED, messages)
                 before, now = read_rows(f"{name}/rounds.csv"), read_rows(f"{name}-again/rounds.csv")
                 corrected = CORRECTED / f"{self.folders.parent.name}-{name}.csv"
                 if IS_UPDATING:
@@ -195,7 +203,12 @@ class Release:
         for name in filter(os.path.exists, ["run", "validators", "model", *studies]):
             with self.subTest(name):
                 corrected = CORRECTED_NAMES.get((self.folders.parent.name, name), set())
-                self.assertEqual(lost_names(name, repeat(name)) - corrected - NAMES_BY_CHANCE, set())
+                corrected = corrected | NAMES_OF_OLD_DEFAULTS.get(name, set())
+                lost = lost_names(name, repeat(name)) - corrected - NAMES_BY_CHANCE
+                for seed in range(4, 12):  # Only some seeds let an attack pass the checks.
+                    if name == "run" and lost:
+                        lost &= lost_names(name, repeat(name, "--force", f"--seed={seed}"))
+                self.assertEqual(lost, set())
 
     def test_diff_opens_studies(self):
         for name in ["sweep", "scale"]:
@@ -374,15 +387,16 @@ class ReleaseWithPlainRuns(ReleaseWithAllStudies):
         for name in (f"plain-{kind}" for kind in PLAIN):
             with self.subTest(name):
                 self.assert_opens(name)
-                messages = stakemine("run", f"{name}/config.json", "--out", f"{name}-again").stderr
-                if name in ("plain-audit", "plain-clients"):  # A seed draws other audits and clients.
+                status = 2 if name == "plain-buffer" else 0  # The median of one update is refused.
+                messages = stakemine("run", f"{name}/config.json", "--out", f"{name}-again", status=status).stderr
+                if name in ("plain-buffer", "plain-audit", "plain-clients"):  # A seed draws other audits and clients.
                     self.assertIn(NOT_REPEATED, messages)
                     continue
                 self.assert_same_cells(read_rows(f"{name}/rounds.csv"), read_rows(f"{name}-again/rounds.csv"))
                 self.assertTrue(self.has_other_math or NOT_REPEATED not in messages, messages)
 
     def test_the_stored_base_of_a_sweep_gets_the_same_defaults(self):
-        for name in (f"plain-{kind}" for kind in PLAIN):
+        for name in (f"plain-{kind}" for kind in PLAIN if kind != "buffer"):
             with self.subTest(name):
                 shutil.copy(f"{name}.json", "sweep/stored-base.json")
                 shutil.copy("owners.csv", "sweep")

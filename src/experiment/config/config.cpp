@@ -180,6 +180,19 @@ ExperimentConfig read_with(const std::string& name, const std::string& directory
   return config;
 }
 
+ExperimentConfig read_old_config(const std::string& file, const std::vector<config::Override>& overrides,
+                                 SectionCheck check) {
+  const std::string text = config::to_json(parse_config_file(file), config::Layout::indented);
+  try {
+    return read_config_text(text, file, std::filesystem::path{file}.parent_path(), overrides, check);
+  } catch (const UserError& error) {
+    if (!overrides.empty()) throw;  // They may be the cause.
+    std::vector<std::string> lines = error.lines();
+    lines.back() += " (an earlier release has stored this config, and its run cannot be repeated as it is)";
+    throw UserError(std::move(lines));
+  }
+}
+
 bool are_regular(const std::vector<config::NamedFile>& files) {
   return std::ranges::all_of(files, [](const config::NamedFile& file) { return file.stamp.is_regular; });
 }
@@ -413,10 +426,7 @@ std::uint64_t ExperimentConfig::members_of(std::string_view group) const {
 
 ExperimentConfig read_config(const std::string& file, const std::vector<config::Override>& overrides,
                              SectionCheck check) {
-  if (has_old_defaults(file)) {
-    const std::string text = config::to_json(parse_config_file(file), config::Layout::indented);
-    return read_config_text(text, file, std::filesystem::path{file}.parent_path(), overrides, check);
-  }
+  if (has_old_defaults(file)) return read_old_config(file, overrides, check);
   const auto read_changed = [&](const std::vector<config::Override>& changes, bool& can_repeat) {
     const auto read = [&](ExperimentConfig& config, config::Reader& reader) {
       config::read_document_file(file, changes, ExperimentConfig::description(), &config, reader);

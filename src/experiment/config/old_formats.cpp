@@ -181,13 +181,16 @@ bool has_old_defaults(const std::string& file) try {
   const std::filesystem::path beside = path.parent_path() / "manifest.json";
   if (std::error_code ignored; !is_regular_file(beside, ignored)) return false;
   const config::Value manifest = config::parse_json_file(beside);
+  if (const config::Value* const release = manifest.find("version"); release != nullptr && release->is_string())
+    if (release->string() == "0.1.0")  // It listed no files.
+      return path.filename() == "config.json" || path.filename() == "sweep.json";
   const config::Value* const files = manifest.find("files");
   if (files == nullptr || !files->is_array()) return false;
   const bool is_listed = std::ranges::any_of(files->array(), [&](const config::Value& entry) {
     const config::Value* const name = entry.find("file");
     return name != nullptr && name->is_string() && name->string() == path.filename();
   });
-  const config::Value* const version = manifest.find("results_version");  // 0.1.0 and 0.2.0 stored none.
+  const config::Value* const version = manifest.find("results_version");  // 0.2.0 stored none.
   if (!is_listed || version == nullptr) return is_listed;
   return version->is_unsigned_integer() && had_old_defaults(version->unsigned_integer());
 } catch (const UserError&) {  // Another program's manifest need not be JSON.

@@ -3,11 +3,12 @@
 
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/versions.hpp"
+#include "stakemine/report/difference.hpp"
 #include "stakemine/report/manifest.hpp"
 #include "stakemine/report/run_directory.hpp"
 #include "stakemine/report/stored_run.hpp"
 
-#include <filesystem>
+#include <algorithm>
 
 #include <fmt/core.h>
 
@@ -22,17 +23,25 @@ bool equals_its_file(const experiment::ExperimentConfig& config) {
   return experiment::resolved_text(stored) == experiment::resolved_text(config);
 }
 
+// The digest covers the events and the model, but not all figures. Only one release may have a figure.
+bool have_other_results(const StoredRun& before, const StoredRun& now) {
+  if (before.result.summary.interrupted || now.result.summary.interrupted) return false;
+  if (before.manifest.digest != now.manifest.digest) return true;
+  const auto is_in_both = [](const MetricDifference& figure) { return figure.left && figure.right; };
+  return std::ranges::any_of(metric_differences(before.summary, now.summary), is_in_both);
+}
+
 }  // namespace
 
-std::string describe_failed_repeat(const experiment::ExperimentConfig& config, const experiment::Summary& summary) try {
+std::string describe_failed_repeat(const experiment::ExperimentConfig& config,
+                                   const std::filesystem::path& new_folder) try {
   const std::filesystem::path file{config.file};
-  if (file.filename() != "config.json" || summary.interrupted || config.runtime.clock == experiment::Clock::wall)
-    return {};
   const std::filesystem::path folder = file.parent_path() / ".";
+  if (file.filename() != "config.json" || config.runtime.clock == experiment::Clock::wall) return {};
   if (!is_run_directory(folder)) return {};
   const Manifest manifest = read_manifest(folder / "manifest.json");
-  if (manifest.results_version == results_version() || manifest.digest == summary.digest) return {};
-  if (read_run_directory(folder).result.summary.interrupted || !equals_its_file(config)) return {};
+  if (manifest.results_version == results_version() || !equals_its_file(config)) return {};
+  if (!have_other_results(read_run_directory(folder), read_run_directory(new_folder))) return {};
   return fmt::format(
       "{}: the run of release {} cannot be repeated, because this release has corrected a rule that it used; "
       "`diff` compares the two runs, and the manual's page on upgrading lists the corrections",

@@ -3,15 +3,15 @@
 #pragma once
 
 #include "stakemine/experiment/config.hpp"
-#include "stakemine/experiment/result.hpp"
 
+#include <filesystem>
 #include <string>
 
 namespace stakemine::report {
 
-/// Returns a line if the config is the unchanged one of a run that another release has finished, and the result has
-/// another digest than that run. Otherwise the line is empty.
+/// Returns a line if the config is the unchanged one of a run that another release has finished, and the new folder
+/// has other results than that run. Otherwise the line is empty.
 [[nodiscard]] std::string describe_failed_repeat(const experiment::ExperimentConfig& config,
-                                                 const experiment::Summary& summary);
+                                                 const std::filesystem::path& new_folder);
 
 }  // namespace stakemine::report

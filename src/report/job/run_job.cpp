@@ -181,8 +181,6 @@ RunJobResult RunJob::run(std::stop_token stop) try {
       throw UserError(fmt::format("{}: repeat the command to compute the run again", job.target.string()));
     job.result = simulate();
   }
-  if (const std::string line = describe_failed_repeat(state.config, job.result.summary); !line.empty())
-    state.notify(line);
   const bool interrupted = job.result.summary.interrupted;
   job.has_checkpoints = interrupted && experiment::Checkpoints::exist_in(state.place->checkpoints);
   const char* const remedy = engine::worker_count(state.config.runtime.threads) > 1
@@ -205,6 +203,7 @@ RunJobResult RunJob::run(std::stop_token stop) try {
   }
   if (history) job.result.history = [&](std::ostream& out) { history->write(out); };
   state.store(job);
+  if (const std::string line = describe_failed_repeat(state.config, job.directory); !line.empty()) state.notify(line);
   job.result.history = {};
   history.reset();
   job.result.all_rounds = {};  // the spool ends here; the rounds are in rounds.csv
