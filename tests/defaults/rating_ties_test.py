@@ -21,7 +21,7 @@ class RatingTies(unittest.TestCase):
     def test_equal_miners_are_selected_equally_often(self) -> None:
         task = {
             "type": "learning",
-            "data": {"type": "make_classification", "n_samples": 300},
+            "data": {"type": "make_classification", "n_samples": 640},
             "placement": {"type": "coordinator", "shards": 120},
         }
         selected = run(4, rounds=91, task=task, miners=[{"count": 12}]).column("miners", "selected")
@@ -41,8 +41,8 @@ class RatingTies(unittest.TestCase):
             "exchange": {"type": "all_gather"},
         }
         # The slow miner needs 32 s to upload its update, and as long for each of the two that it fetches. In half of
-        # the rounds, one of the two is its own.
-        expected_s, deviation_s = 1 + 32 + 1.5 * 32, 16 / math.sqrt(rounds)
+        # the rounds, one of the two is its own. A validator fetches all four updates in 12.8 s.
+        expected_s, deviation_s = 32 + 12.8 + 1.5 * 32, 16 / math.sqrt(rounds)
         for miners in ([fast, slow], [slow, fast]):
             round_s = run(2, miners=miners, **fields).summary["round_s"]
             self.assertAlmostEqual(round_s, expected_s, delta=4 * deviation_s)

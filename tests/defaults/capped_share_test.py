@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A cap holds for checks in pieces, and its warning is for real excesses. Usage: caps_test.py PROGRAM"""
+"""A cap holds for checks in pieces, and its warning is for real excesses. Usage: capped_share_test.py PROGRAM"""
 
 import json
 import sys
@@ -27,7 +27,7 @@ def cap_warnings(result: WholeRun) -> list[str]:
 
 class ChecksInPieces(unittest.TestCase):
     def test_no_miner_is_paid_more_than_the_cap(self) -> None:
-        pareto = {"count": 60, "stake": {"type": "pareto", "shape": 1.1}}
+        pareto = {"count": 60, "stake": {"type": "pareto", "minimum": 1, "alpha": 1.1}}
         few_whales = [{"count": 9, "stake": 500}, SMALL]
         for miners, cap in (([{"stake": 500}, SMALL], 0.1), ([pareto], 0.05), (few_whales, 0.1)):
             with self.subTest(miners=miners):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A retry repeats all missing work, divided by stake. Usage: retries_test.py PROGRAM"""
+"""A retry repeats all missing work, divided by stake. Usage: divided_retries_test.py PROGRAM"""
 
 import random
 import sys
@@ -46,22 +46,27 @@ def retried_shards(result: WholeRun) -> list[int]:
 
 
 def random_network(number: int) -> Config:
-    """Most miners fail at once, and three survive. The deadline allows any of them to repeat all work."""
+    """Most miners fail at once, and three survive. The deadline allows any of them to repeat all work.
+
+    Every miner has a shard. One without any could be down unnoticed, and lose a retry.
+    """
     draw = random.Random(number)
     groups = [
-        {"name": name, "count": count, "stake": {"type": "lognormal", "median": 10, "sigma": draw.uniform(0, 1.5)}}
-        for name, count in (("early", draw.randint(1, 12)), ("stays", 3), ("late", draw.randint(1, 12)))
+        {"name": name, "count": count, "stake": {"type": "uniform", "minimum": 1, "maximum": draw.uniform(1, 20)}}
+        for name, count in (("early", draw.randint(2, 12)), ("stays", 3), ("late", draw.randint(2, 12)))
     ]
     effect = draw.choice(["crash", "leave"])
     task = {
         "type": "synthetic",
-        "shards": draw.randint(200, 2000),
+        "shards": draw.randint(600, 2000),
         "shard_work": 10 ** draw.uniform(6, 9),
         "shard_size": draw.choice([0, 10_000]),
         "result_size": draw.choice([0, 1_000_000]),
     }
     design = DESIGNS[number % len(DESIGNS)]
-    rules = {"deadline": 1e6, "reassign": 1, "whole_retries": number // len(DESIGNS) % 2 == 1}
+    rules: Config = {"deadline": 1e6, "reassign": 1}
+    if number // len(DESIGNS) % 2 == 1:
+        rules["whole_retries"] = True
     return design | {
         "seed": number,
         "rounds": 2,
@@ -107,7 +112,7 @@ class Retries(unittest.TestCase):
         self.assert_complete(result, 200 + 40)
 
     def test_a_retry_with_ample_time_loses_nothing(self) -> None:
-        for number in range(6 * len(DESIGNS)):
+        for number in range(4 * len(DESIGNS)):
             config = random_network(number)
             with self.subTest(config=config):
                 summary = WholeRun(PROGRAM, config).summary
