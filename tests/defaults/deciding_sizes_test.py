@@ -54,16 +54,5 @@ class ResultSize(unittest.TestCase):
         self.assertIn("result_size", deciding_defaults(config))
 
 
-class Latency(unittest.TestCase):
-    def test_the_round_trips_of_slow_start_count(self):
-        # Each message of 4 MB needs eight round trips of 40 ms, while its own latency is only 20 ms.
-        config = {
-            "rounds": 1,
-            "task": {"type": "timing", "parameters": "1M", "step_time": "1 s"},
-            "miners": [{"count": 1, "bandwidth": "10 Gbit/s"}],
-        }
-        self.assertIn("latency 20 ms", deciding_defaults(config))
-
-
 if __name__ == "__main__":
     unittest.main()

@@ -84,7 +84,7 @@ double time_of_default_s(const UsedDefault& used, const Network& network, const 
     case computing:
       return waited_s(protocol::WaitKind::compute);
     case latency:
-      return std::min(messages_s, trips * (used.value + usual_slow_start_s(network, summary, used.value)));
+      return std::min(messages_s, trips * used.value);
     case own_link:
       return transfer_s(used.value);
     case hub_link:

@@ -1,12 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/message_times.hpp"
 
-#include "stakemine/network/tcp.hpp"
-
-#include "experiment/config/network_defaults.hpp"
-
 #include <algorithm>
-#include <optional>
 
 namespace stakemine::experiment {
 namespace {
@@ -63,16 +58,6 @@ double time_of_results_s(const Network& network, const RunResult& result, double
   const double share_elsewhere = all_results_bytes / std::max(1.0, all_results_bytes + assignments_bytes);
   return time_of_lone_results_s(network, summary, result_bytes) + share_of_results_at_hub(summary) * at_hub_s +
          share_elsewhere * elsewhere_s;
-}
-
-double usual_slow_start_s(const Network& network, const Summary& summary, double latency_s) {
-  const std::optional<network::TcpConfig> tcp = tcp_of(network.config);
-  if (!tcp || !tcp->slow_start) return 0;
-  const double pause_s = critical_time_s(summary, protocol::WaitKind::compute) / messages_in_sequence(network, summary);
-  const double mean_bytes = static_cast<double>(summary.bytes) / static_cast<double>(summary.messages);
-  network::TcpPath path{.latency_s = latency_s, .rate_Bps = slowest_upload_Bps(network.population)};
-  path.rate_Bps = network::connection_rate_Bps(*tcp, path);
-  return network::restart_s(*tcp, mean_bytes, path, network::halvings_after(pause_s, latency_s));
 }
 
 }  // namespace stakemine::experiment

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Estimates the parts of the critical path that follow from the size of the results, and from TCP's slow start.
-/// Both functions require a summary with waits and messages.
+/// Estimates the part of the critical path that follows from the size of the results.
 #pragma once
 
 #include "stakemine/experiment/result.hpp"
@@ -10,9 +9,7 @@
 namespace stakemine::experiment {
 
 /// Returns the time for which results of this size travel, or wait for each other on shared links.
+/// Requires a summary with waits and messages.
 [[nodiscard]] double time_of_results_s(const Network& network, const RunResult& result, double result_bytes);
-
-/// Returns the time that slow start adds to a message of mean size, on a path with this latency.
-[[nodiscard]] double usual_slow_start_s(const Network& network, const Summary& summary, double latency_s);
 
 }  // namespace stakemine::experiment
