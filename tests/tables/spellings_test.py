@@ -48,7 +48,7 @@ class Spellings(InFolder):
             "/protocol/mode=async": "/protocol/mode=asynchronous",
             "/protocol/deadline=1m30s": "/protocol/deadline=90 s",
             "/protocol/deadline=00:01:30": "/protocol/deadline=90 s",
-            "/network/tcp=true": "/network/tcp={}",
+            "/protocol/dispatch=true": "/protocol/dispatch={}",
             "/miners/group2/count=7": "/miners/2/count=7",
         }.items():
             with self.subTest(written):

@@ -25,13 +25,13 @@ class Topologies(InFolder):
             for encoding, end in (("utf-8-sig", "\n"), ("utf-16", "\r\n"), ("cp1252", "\r")):
                 with self.subTest(file=sample.name, encoding=encoding):
                     Path("net").write_text(sample.read_text(), encoding=encoding, newline=end)
-                    self.run_config(self.inspect("net")[0])
+                    self.run_config(self.inspect("net")[0], "--set=/network/tcp=false")
                     self.assertEqual(column_of("run/miners.csv", "place"), ["capital", "port [é]", "island"])
                     # Nine degrees of the equator are 1,000.754 km. The model needs 2 s each way at 40 Mbit/s.
-                    self.assertAlmostEqual(column_of("run/miners.csv", "path_latency_s", float)[2], 0.009003772, 9)
-                    self.assertAlmostEqual(self.summary()["round_s"], 5.018, 3)
+                    self.assertAlmostEqual(column_of("run/miners.csv", "path_latency_s", float)[2], 0.008003772, 9)
+                    self.assertAlmostEqual(self.summary()["round_s"], 5.016, 3)
         self.assertEqual([round(n / 1e7) for n in column_of("run/links.csv", "bytes_back", int)], [2, 1])
-        self.assertAlmostEqual(column_of("run/links.csv", "busy_share", float)[1], 2 / 5.018, 3)
+        self.assertAlmostEqual(column_of("run/links.csv", "busy_share", float)[1], 2 / 5.016, 3)
         self.assertIn('island\\", mean use 39.9 % forward', Path("run/findings.json").read_text())
 
     def test_one_note_has_the_defaults_and_what_cannot_be_reached(self):
@@ -87,7 +87,7 @@ class Topologies(InFolder):
 
     def test_the_widest_parallel_link_is_used_and_counts_follow_the_groups(self):
         nodes = [{"name": "a"}, {"name": "b", "count": 10}]
-        config = graph(10, nodes=nodes, links=links("old a b 102400Kibit 2ms", "new a b 10Gbps 2ms"))
+        config = graph(10, nodes=nodes, links=links("old a b 102400Kibit 2ms", "new a b 10Gbps 2ms"), tcp=False)
         self.run_config(config)
         self.assertAlmostEqual(self.summary()["round_s"], 1.166, 3)
         self.command("scale", "config.json", "--nodes=5,20", "--repetitions=1", "--out=scale")
