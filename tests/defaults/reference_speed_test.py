@@ -43,7 +43,7 @@ class ReferenceSpeed(DataCase):
     def test_a_study_judges_only_its_base(self):
         axis = {"pointer": "/miners/0/speed", "values": ["1 Gflop/s", "1 Tflop/s"]}
         self.write("sweep.json", json.dumps({"base": "network.json", "axes": [axis], "metrics": ["round_s"]}))
-        plan = ("plan", "network.json", "--vary=/miners/0/speed=1e9,1e12", "--require=round_s <= 5", "--seeds=1")
+        plan = ("plan", "network.json", "--least=/miners/0/speed=1e9,1e12", "--require=round_s <= 5", "--seeds=1")
         self.write_config(network(SHARDS, "1 Gflop/s"))
         self.command("sweep", "sweep.json")
         self.command(*plan)
