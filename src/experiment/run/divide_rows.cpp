@@ -50,12 +50,12 @@ Identifiers read_identifiers(const config::CsvColumn::Options& stakes) {
   return has_names() ? identifiers : nullptr;
 }
 
-// The sheets of a workbook, the lists of a JSON file and the choices of "where" are different tables.
+// The sheets of a workbook, the lists of a JSON file and the choices of "where" and "comments" are different tables.
 std::string table_name(const config::CsvColumn::Options& options) {
   const config::TableFormat format = options.format.value_or(config::TableFormat{});
   return options.path.path + '\0' + format.sheet.value_or("") + format.list.value_or("") + '\0' +
          (options.where ? config::to_json(*options.where) : "") + '\0' + options.distinct.value_or("") + '\0' +
-         options.count_column.value_or("");
+         options.count_column.value_or("") + (format.comments == true ? "#" : "");
 }
 
 // A group that reads the column.
