@@ -1,10 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Scores are those of new patients, also if a patient has several rows."""
 
-import json
 import random
 import unittest
-from pathlib import Path
 
 from table_files import InFolder, write_csv
 
@@ -55,12 +53,12 @@ class Groups(InFolder):
         _, said = self.learn(write_csv("a.csv", [[*COLUMNS, "is_test"], *rows]))
         self.assertIn("20 of 20 test rows belong to groups that also have training rows", said)
 
-    def test_copies_are_counted_and_named_unless_chance_explains_them(self):
+    def test_copies_are_counted_unless_chance_explains_them(self):
         rows = [row[1:] for row in visits(1, 60, 1)]
         marked = [[*row, int(i >= 50)] for i, row in enumerate(rows + rows[:5])]
         _, said = self.learn(write_csv("a.csv", [[*COLUMNS[1:], "is_test"], *marked]))
-        self.assertRegex(said, "5 of 15 test rows equal a training row.*row 61 equals row 1,")
-        self.assertIn("copies", [finding["topic"] for finding in json.loads(Path("run/findings.json").read_text())])
+        self.assertIn("5 of 15 test rows equal a training row", said)
+        self.assertEqual(self.summary()["test_rows"]["copies"], 5)
         coarse = [[int(row[0] > 50), int(row[1] > 50), row[-1]] for row in rows]
         self.assertNotIn("equal a training row", self.learn(write_csv("a.csv", [["a", "b", "outcome"], *coarse]))[1])
 

@@ -32,7 +32,8 @@ class Processors(Case):
                 with self.subTest(processors=processors, other=other):
                     config, said = self.run_file(f"name,{processors},{other}\nsmall,2,10\nmid,16,80\nbig,96,480\n")
                     self.assertEqual(self.miners("speed_flops"), [2e9, 16e9, 96e9])
-                    self.assertEqual(len(config["miners"][0]["table"]), 4)
+                    # Only "rtt_ms" is not named like its key, so the proposal must name it.
+                    self.assertEqual(len(config["miners"][0]["table"]), 4 if other == "rtt_ms" else 3)
                     self.assertNotIn("Not used", said)
 
     def test_a_column_of_speeds_comes_first(self):
@@ -120,18 +121,26 @@ class Times(Case):
 
 class Kinds(Case):
     def other_commands(self, said):
-        return [shlex.split(line.partition(": ")[2])[1:] for line in said.splitlines() if line.startswith("It may also")]
+        return [
+            shlex.split(line.partition(": ")[2])[1:] for line in said.splitlines() if line.startswith("It may also")
+        ]
 
     def test_known_columns_come_before_training_data(self):
         machines = "".join(f"m{i},rack{i % 3},x86,{8 << i % 3},64,2,ssd,linux,{2020 + i % 4},dell\n" for i in range(30))
-        jobs = "".join(f"u{i % 3},2026-03-01 10:{i:02}:00,2026-03-01 10:{i:02}:{10 + i},{10 + i},q{i % 2}\n" for i in range(30))
+        jobs = "".join(
+            f"u{i % 3},2026-03-01 10:{i:02}:00,2026-03-01 10:{i:02}:{10 + i},{10 + i},q{i % 2}\n" for i in range(30)
+        )
         for kind, text in (
             ("a list of nodes", "Machine,Rack,Arch,Cores,RAM,Disks,Disk type,OS,Year,Vendor\n" + machines),
             ("a list of nodes", "name,cores\nsmall,2\nmid,16\nbig,96\n"),
             ("the times of tasks", "user,start,end,duration,queue\n" + jobs),
             ("the times of tasks", "test,duration\n" + "".join(f"suite.case_{i},{1 + i / 8}\n" for i in range(30))),
             ("the times of tasks", "seconds,scene\n" + "".join(f"{1 + i / 8},shot {i}\n" for i in range(30))),
-            ("pings", "time,local_host,target_host,ping_ms\n" + "".join(f"10:00:0{i},home,site{i},{9 + i}\n" for i in range(5))),
+            (
+                "pings",
+                "time,local_host,target_host,ping_ms\n"
+                + "".join(f"10:00:0{i},home,site{i},{9 + i}\n" for i in range(5)),
+            ),
             ("pings", "ping,Oslo,Lima,Pune,Accra\nRome,30,190,120,90\nBern,25,180,130,95\n"),
         ):
             with self.subTest(text[:40]):
@@ -155,8 +164,15 @@ class Kinds(Case):
                     self.assertNotIn("speeds follow", said, "a kind that is only named gives no warnings")
 
     def test_one_column_about_nodes_does_not_hide_training_data(self):
-        rows = [[f"C{i}", age, 50 << i % 4, pressure, outcome] for i, (_, age, pressure, outcome) in enumerate(patients())]
-        for name, quantity in (("customer_id", "bandwidth"), ("name", "latency_ms"), ("name", "upload"), ("name", "stake")):
+        rows = [
+            [f"C{i}", age, 50 << i % 4, pressure, outcome] for i, (_, age, pressure, outcome) in enumerate(patients())
+        ]
+        for name, quantity in (
+            ("customer_id", "bandwidth"),
+            ("name", "latency_ms"),
+            ("name", "upload"),
+            ("name", "stake"),
+        ):
             with self.subTest(quantity):
                 _, said = self.inspect(write_csv("a.csv", [[name, "age", quantity, "fee", "churned"], *rows]))
                 self.assertIn("taken for a list of nodes", said)

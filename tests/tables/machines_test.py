@@ -25,7 +25,9 @@ class MachineCase(Case):
 
     def run_table(self, text, status=0, **keys):
         Path("a.csv").write_text(text)
-        return self.run_config(TIMING | {"miners": [{"table": {"path": "a.csv", **keys}}]}, status=status).stderr
+        task = TIMING["task"] | {"reference_speed": "1 Gflop/s"}
+        config = TIMING | {"task": task, "miners": [{"table": {"path": "a.csv", **keys}}]}
+        return self.run_config(config, status=status).stderr
 
 
 class RepeatedMachines(MachineCase):

@@ -21,7 +21,7 @@ def visits(most_rows, rounds, privacy, training=None, **data):
     columns = data or {"group_column": "patient", "split_column": "is_test"}
     task = {
         "type": "learning",
-        "data": {"type": "csv", "path": "rows.csv", "label": "ill"} | columns,
+        "data": {"type": "csv", "path": "rows.csv", "label": "ill", "standardize": False} | columns,
         "placement": {"type": "column", "column": "hospital"},
         "training": {"type": "distributed_gradient"} | (training or {}),
     }
