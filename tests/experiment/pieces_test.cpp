@@ -24,12 +24,8 @@ TEST(Pieces, AnEditHasTheSameDefaultsAsAFile) {
   const Changes chunks{"/protocol/dispatch={}"}, edits{"/protocol/dispatch/queue=guided", "/protocol/pieces=true"};
   const ExperimentConfig edited =
       edit_config(changed(kUnequal, chunks), {config::Override::parse(edits[0]), config::Override::parse(edits[1])});
-<<<<<<< HEAD
-  EXPECT_EQ(edited.protocol.verification.make()->checkers(), protocol::Checkers::stake);
-=======
   EXPECT_TRUE(edited.protocol.dispatch && edited.protocol.dispatch->probe);
   EXPECT_EQ(edited.protocol.checkers_of(*edited.protocol.verification.make()), protocol::Checkers::stake);
->>>>>>> 15271f79 (protocol: resolve the default of checkers where it is used)
   EXPECT_EQ(simulate(edited).summary.digest, simulate(changed(kUnequal, chunks + edits)).summary.digest);
 }
 
