@@ -64,7 +64,7 @@ class CountedBytes(unittest.TestCase):
 
     def test_the_upload_of_a_miner_that_leaves_counts_in_part(self):
         # The uploads take 0.16 s, and begin after 0.56 s.
-        leave = {"churn": [{"type": "window", "from": 0.65, "effect": "leave", "share": 0.5}]}
+        leave = {"churn": [{"type": "window", "from": 0.647, "effect": "leave", "share": 0.5}]}
         result = run(SHARDS, leave, {"deadline": 60, "notice_leave": True}, rounds=1)
         self.assertNotEqual(at_hub(result) % 1_000_000, 0)
         self.assertAlmostEqual(result.summary["bytes"], at_hub(result), delta=10)
