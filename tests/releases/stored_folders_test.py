@@ -418,6 +418,12 @@ class ReleaseWithPlainRuns(ReleaseWithAllStudies):
         (trial,) = read_rows("of-stored/sweep.csv")
         self.assertTrue(are_close(trial["virtual_time_s"], self.times_of("plain-star")[-1]))
 
+    def test_a_killed_sweep_opens_although_its_config_is_refused_today(self):
+        # It has the median of one update, ambiguous thousands, and a row that begins with "#".
+        stakemine("sweep", "buffers.json", "--out", "today", status=2)
+        stakemine("report", "killed-refused-sweep")
+        self.assertIn("<script", pathlib.Path("killed-refused-sweep/report.html").read_text())
+
     def test_a_changed_config_is_no_failed_repeat(self):
         self.assertNotIn(NOT_REPEATED, stakemine("run", "plain-star/config.json", "--seed", "9", "--out", "9").stderr)
 

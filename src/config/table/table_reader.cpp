@@ -5,6 +5,7 @@
 #include "stakemine/core/nearest_name.hpp"
 
 #include "config/graph/graph_file.hpp"
+#include "config/opening_old_study.hpp"
 #include "config/quoted.hpp"
 #include "config/table/commented_rows.hpp"
 #include "config/table/json_table.hpp"
@@ -244,7 +245,7 @@ std::optional<NumberWithUnit> TableReader::read_number(std::size_t column, std::
   const std::optional<double>& with_expected_mark = style.has_decimal_comma ? number.with_comma : number.with_point;
   const std::optional<double>& other = style.has_decimal_comma ? number.with_point : number.with_comma;
   if (with_expected_mark) {
-    if (!is_sure && number.is_ambiguous()) remark = Remark::assumed_mark;
+    if (!is_sure && number.is_ambiguous() && !OpeningOldStudy::is_active()) remark = Remark::assumed_mark;
     return NumberWithUnit{*with_expected_mark, std::move(number.unit)};
   }
   if (!other || style.basis == NumberStyle::Basis::given) return std::nullopt;

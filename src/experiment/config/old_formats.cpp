@@ -160,10 +160,17 @@ void migrate_rules(const JsonPlace& place) {
 constexpr std::array kColumnsOfTable{"place",  "stake",    "speed",     "latency",  "bandwidth",
                                      "upload", "download", "work_cost", "capacity", "confirmed"};
 
+bool reads_column(const JsonPlace& quantity) {
+  return quantity.is_one_of({"csv", "empirical"}) && quantity["path"].exists();
+}
+
 void migrate_group(const JsonPlace& group) {
-  if (group["latency"].is_one_of({"csv", "empirical"})) group["latency"].assume("round_trip", false);
+  if (reads_column(group["latency"])) group["latency"].assume("round_trip", false);
+  for (const JsonPlace& quantity : group.children())
+    if (reads_column(quantity)) quantity.section("format").assume("comments", false);
   const JsonPlace table = group["table"];
   if (!table.exists()) return;
+  table.section("format").assume("comments", false);
   table["latency"].expand("column");
   table["latency"].assume("round_trip", false);
   for (const char* const column : kColumnsOfTable) table.assume(column, nullptr);
@@ -219,10 +226,10 @@ config::Value parse_config_file(const std::string& file) {
 }
 
 bool has_new_default(std::string_view pointer) {
-  constexpr std::array kKeys{"tcp",        "link",        "round_trip",  "start",           "notice_leave",
-                             "buffer",     "probe",       "per_core",    "whole_retries",   "coordinator_speed",
-                             "rated_work", "shard_size",  "standardize", "reference_speed", "weighting",
-                             "rounding",   "table",       "checkers",    "asynchronous"};
+  constexpr std::array kKeys{"tcp",        "link",       "round_trip",  "start",           "notice_leave",
+                             "buffer",     "probe",      "per_core",    "whole_retries",   "coordinator_speed",
+                             "rated_work", "shard_size", "standardize", "reference_speed", "weighting",
+                             "rounding",   "table",      "checkers",    "asynchronous",    "format"};
   if (pointer == "/exchange/bandwidth" || pointer == "/exchange/latency") return true;
   const std::vector<std::string> tokens = config::pointer_tokens(pointer);
   return std::ranges::find_first_of(tokens, kKeys) != tokens.end();

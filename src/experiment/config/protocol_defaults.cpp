@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/config/protocol_defaults.hpp"
 
+#include "config/opening_old_study.hpp"
 #include "experiment/config/check_allocation.hpp"
 #include "experiment/config/features.hpp"
 #include "experiment/config/usable_cores.hpp"
@@ -53,7 +54,7 @@ std::uint64_t buffer_size(const ExperimentConfig& config) {
 
 void check_buffer(const ExperimentConfig& config, config::Reader& reader) {
   constexpr std::uint64_t kMinForMajority = 3;
-  if (!config.protocol.is_asynchronous()) return;
+  if (!config.protocol.is_asynchronous() || config::OpeningOldStudy::is_active()) return;
   const std::string rule = name_of_robust_rule(config);
   const std::uint64_t buffer = buffer_size(config);
   if (rule.empty() || buffer >= kMinForMajority) return;

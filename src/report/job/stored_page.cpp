@@ -15,8 +15,10 @@
 #include "stakemine/report/sweep_report.hpp"
 #include "stakemine/study/sweep.hpp"
 
+#include "config/opening_old_study.hpp"
 #include "config/parameter_units.hpp"
 #include "core/text_stream.hpp"
+#include "experiment/config/old_formats.hpp"
 #include "report/job/conclusions.hpp"
 #include "report/job/old_conclusions.hpp"
 #include "report/job/sizing_report.hpp"
@@ -37,11 +39,20 @@
 namespace stakemine::report {
 namespace {
 
+bool is_study_with_old_defaults(const std::filesystem::path& study) {
+  const std::vector<std::filesystem::path> parts = part_folders(study);
+  const std::filesystem::path& folder = parts.empty() ? study : parts.front();
+  return experiment::has_old_defaults(folder / "sweep.json") || experiment::has_old_defaults(folder / "plan.json") ||
+         experiment::has_old_defaults(folder / "config.json");
+}
+
 // Writes the page of one folder again.
 class FolderPage {
  public:
   FolderPage(std::filesystem::path folder, const std::function<void(const std::string&)>& notify)
-      : folder_(std::move(folder)), notify_(notify) {}
+      : folder_(std::move(folder)), notify_(notify) {
+    if (is_study_with_old_defaults(folder_)) old_study_.emplace();
+  }
 
   [[nodiscard]] std::filesystem::path path() const { return folder_ / "report.html"; }
 
@@ -244,6 +255,7 @@ class FolderPage {
 
   std::filesystem::path folder_;
   const std::function<void(const std::string&)>& notify_;
+  std::optional<config::OpeningOldStudy> old_study_;
 };
 
 // A study writes its manifest when it begins, and again with the time when it ends.
