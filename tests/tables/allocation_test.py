@@ -32,7 +32,8 @@ class Defaults(InFolder):
         for config, change, name in (
             (NETWORK, "/allocation/weighting=equal", "allocation weighting stake"),
             (NETWORK, "/allocation/type=dhondt", "allocation systematic"),
-            (NETWORK | {"protocol": {"mode": "asynchronous"}}, "/protocol/asynchronous/buffer=2", "buffer 1"),
+            (NETWORK | {"protocol": {"mode": "asynchronous"}}, "/protocol/asynchronous/buffer=2", "default buffer"),
+            (NETWORK, "/network/link/latency=1s", "default link latency"),
             (NETWORK | {"protocol": {"quorum": 0.5}}, "/protocol/quorum_of=stake", "quorum_of miners"),
             (NETWORK, "/incentives/rounds_per_epoch=2", "rounds_per_epoch 1"),
             (LEARNING, "/task/evaluation/every=2", "every 1"),

@@ -77,6 +77,15 @@ std::string name_of_field(const config::Value& config, const std::string& pointe
   return element.empty() ? key : element + " " + key;
 }
 
+// A stored config leaves out a default that follows other keys. Other absent fields have no effect.
+std::string name_of_absent_field(const config::Value& config_with_field, const std::string& pointer) {
+  constexpr std::array<std::string_view, 11> kKeysWithDefaults{
+      "latency", "bandwidth", "max_window", "notice_leave", "coordinator_speed", "per_core",
+      "buffer", "checkers", "standardize", "round_trip", "byzantine_share"};
+  const bool has_default = std::ranges::count(kKeysWithDefaults, config::pointer_tokens(pointer).back()) > 0;
+  return (has_default ? "default " : "no ") + name_of_field(with_implied_defaults(config_with_field), pointer);
+}
+
 void write_rounds(PageMembers& members, const StoredRun& run, std::size_t most) {
   const auto& rounds = run.result.rounds;
   const auto steps = even_steps(rounds.size(), most);
@@ -117,7 +126,7 @@ std::vector<std::string> names_of(const std::vector<StoredRun>& runs) {
   const ConfigDifference& first = differences.front();
   for (std::size_t i = 0; i < runs.size(); ++i)
     if (!first.values[i].empty())
-      std::ranges::replace(names, std::string{}, "no " + name_of_field(with_implied_defaults(runs[i].config), first.pointer));
+      std::ranges::replace(names, std::string{}, name_of_absent_field(runs[i].config, first.pointer));
   return std::set<std::string>(names.begin(), names.end()).size() == names.size() ? names : folders;
 }
 

@@ -2,6 +2,7 @@
 #include "report/store/implied_defaults.hpp"
 
 #include "stakemine/config/changes.hpp"
+#include "stakemine/config/description.hpp"
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/learning/config.hpp"
 #include "stakemine/protocol/protocol_config.hpp"
@@ -90,6 +91,8 @@ std::vector<ConfigDifference> network_differences(const std::vector<const config
   std::erase_if(differences, [&](const ConfigDifference& difference) {
     return std::ranges::count(stored, difference.pointer, &ConfigDifference::pointer) == 0;
   });
+  // An unwritten link is an empty object. The fields that another config has in it are listed anyway.
+  std::erase_if(differences, [](const ConfigDifference& difference) { return difference.pointer == "/network/link"; });
   return differences;
 }
 
