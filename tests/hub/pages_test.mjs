@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import {cpSync, readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {config, downloaded, folder, open, press, problems, runTests, stakemine, startHub} from './browser.mjs';
+import {config, downloaded, folder, open, press, problems, root, runTests, stakemine, startHub} from './browser.mjs';
 
 const runs = join(folder, 'runs');
 for (const [name, rate] of [['slow', 0.05], ['usual', 0.5], ['fast', 2]])
@@ -16,6 +16,25 @@ const liftTimeLimit = (page) => page.evaluateOnNewDocument(`{
   const send = window.fetch.bind(window);
   window.fetch = (url, options) => send(url, url === 'api/try' ? {...options, body: options.body.replace('"within_s":1,', '"within_s":600,')} : options);
 }`);
+
+const slider = (pointer) => `#controls input[data-pointer="${pointer}"]`;
+const editedConfig = async (page) => JSON.parse(await page.evaluate('document.getElementById("config").value'));
+
+// Opens a run of this folder in the editor, and checks that the first answer repeats it.
+async function openEditor(runsFolder, run) {
+  const hub = await startHub(runsFolder), page = await open(hub);
+  await liftTimeLimit(page);
+  await page.goto(`${new URL(hub).origin}/network?from=${run}`);
+  await page.waitForSelector('#time-to-target[data-seeds="5"]');
+  assert.equal(await page.evaluate('document.getElementById("result").dataset.digest'), JSON.parse(readFileSync(join(runsFolder, run, 'summary.json'))).digest);
+  return page;
+}
+
+// Waits until the answer is that of the command line for this file and these changes.
+async function expectAnswerOf(page, file, ...changes) {
+  const {digest} = JSON.parse(stakemine('run', file, ...changes.flatMap((change) => ['--set', change]), '--json', '--out', 'expected', '--force'));
+  await page.waitForSelector(`#result[data-digest="${digest}"]`);
+}
 
 await runTests({
   async 'a what-if page answers each position of its sliders'() {
@@ -112,6 +131,46 @@ await runTests({
     await page.waitForSelector('#time-to-target[data-seeds="5"]');
     assert.deepEqual(await keyFigure(page, 'lost work'), ['33.3 %', '33.3 %', '–', '–']);
     assert.equal((await keyFigure(page, 'useful shards per second'))[0], '6.67');
+  },
+
+  async 'an unwritten latency has a slider, and an unwritten stake can be edited'() {
+    writeFileSync(join(folder, 'plain.json'), JSON.stringify({
+      seed: 1, rounds: 1, task: {type: 'synthetic', shards: 24, result_size: '100 MB'}, miners: [{count: 2}, {count: 1}],
+      network: {link: {bandwidth: '10 Gbit/s'}}}));
+    stakemine('run', 'plain.json', '--out', join(folder, 'plain-runs', 'plain'), '--quiet');
+    const page = await openEditor(join(folder, 'plain-runs'), 'plain'), stored = await editedConfig(page);
+    await page.waitForSelector(`${slider('/network/link/latency')}[aria-valuetext="20 ms"]`);
+    await press(page, slider('/network/link/latency'), 'ArrowRight');
+    await expectAnswerOf(page, 'plain.json', '/network/link/latency=25 ms');
+    await page.keyboard.press('ArrowLeft');
+    assert.deepEqual(await editedConfig(page), stored, 'a written latency would bring a window of 3 MB');
+    await expectAnswerOf(page, 'plain.json');
+
+    await press(page, '#share');
+    const saved = String(await downloaded('plain-whatif.html'));
+    assert.ok(saved.includes(await page.evaluate('document.getElementById("result").dataset.digest')));
+
+    stored.miners[1].stake = 5;
+    delete stored.network.link;
+    await page.$eval('#config', (editor, text) => {
+      editor.value = text;
+      editor.dispatchEvent(new Event('input'));
+    }, JSON.stringify(stored));
+    const edits = ['/miners/1/stake=5', '/network/link={}'];
+    await expectAnswerOf(page, 'plain.json', ...edits);
+    await press(page, slider('/network/link/latency'), 'End');
+    await press(page, slider('/network/hub/bandwidth'), 'Home');
+    await expectAnswerOf(page, 'plain.json', ...edits, '/network/link/latency=1 s', '/network/hub/bandwidth=1 Mbit/s');
+  },
+
+  async 'a run of an earlier release keeps its defaults'() {
+    const old = join(folder, 'old-runs'), file = join(old, 'star', 'config.json');
+    cpSync(join(root, 'tests/releases/0.15.0/folders/plain-star'), join(old, 'star'), {recursive: true});
+    const page = await openEditor(old, 'star');
+    await press(page, slider('/network/link/latency'), 'End');
+    await press(page, slider('/network/hub/bandwidth'), 'Home');
+    await expectAnswerOf(page, file, '/network/link/latency=1 s', '/network/hub/bandwidth=1 Mbit/s');
+    assert.equal((await editedConfig(page)).network.tcp, false);
   },
 
   async 'a run can be kept, and stopped'() {

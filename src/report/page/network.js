@@ -8,7 +8,7 @@ const valueAt = (config, pointer) => pointer.split('/').slice(1).reduce((node, k
 
 function withValue(config, pointer, value) {
   const changed = parseJson(JSON.stringify(config)), keys = pointer.split('/').slice(1), key = keys.pop();
-  keys.reduce((node, name) => node[name], changed)[key] = value;
+  keys.reduce((node, name) => (node[name] ??= {}), changed)[key] = value;
   return changed;
 }
 
@@ -75,8 +75,10 @@ function addEditor(unchanged, changed) {
     let positions = controls.map((control) => control.position);
     byId('controls').replaceChildren();
     addSliders(byId('controls'), controls, positions, (moved) => {
-      controls.forEach(({pointer, values}, i) => {
-        if (moved[i] !== positions[i]) config = withValue(config, pointer, values[moved[i]]);
+      controls.forEach(({pointer, values, own}, i) => {
+        // An assumed value stays unwritten, because other defaults depend on whether it is written.
+        const isAssumed = moved[i] === own && valueAt(unchanged, pointer) === undefined;
+        if (moved[i] !== positions[i]) config = withValue(config, pointer, isAssumed ? undefined : values[moved[i]]);
       });
       positions = moved;
       write(config);

@@ -60,8 +60,8 @@ function withUnit(pointer, value) {
 // A stored config leaves an unwritten latency out. Only a star assumes one; the paths of other networks have their own.
 function valueOrDefault(config, pointer) {
   const value = valueAt(config, pointer);
-  if (pointer !== '/network/link/latency') return value;
-  return value ?? (typeOf(config.network) === 'star' ? kAssumedLatency : 0);
+  if (pointer !== '/network/link/latency' || config.network?.constructor !== Object) return value;
+  return value ?? ((config.network.type ?? 'star') === 'star' ? kAssumedLatency : 0);
 }
 
 // The sliders with their values. Each list contains the values of the config and of the unchanged config.
