@@ -45,7 +45,9 @@ class Study:
     def _read(cls: type[AnyStudy], folder: pathlib.Path) -> AnyStudy:
         common = ("advice.json", "findings.json", "report.html")
         names = [*(f"{name}.csv" for name in cls._TABLES), *cls._DOCUMENTS, *common]
-        return cls({name: read_text(folder / name) for name in names if (folder / name).exists()}, folder)
+        readers = dict.fromkeys(("config.json", *_designs.FILES.values()), read_config)
+        present = [name for name in names if (folder / name).exists()]
+        return cls({name: readers.get(name, read_text)(folder / name) for name in present}, folder)
 
     @classmethod
     def _read_journal(cls: type[AnyStudy], folder: pathlib.Path) -> tuple[AnyStudy, list[str]]:
@@ -349,6 +351,11 @@ def read_text(file: pathlib.Path) -> str:
     except (OSError, UnicodeError) as error:
         reason = error.strerror if isinstance(error, OSError) else "is not UTF-8"
         raise ConfigError([f"{file}: {reason}; expected a file that stakemine has written"]) from None
+
+
+def read_config(file: pathlib.Path) -> str:
+    """A config of an earlier release gets the defaults that it ran with."""
+    return str(_core.config_text(str(file)))
 
 
 def open_result(path: pathlib.Path) -> tuple[Any, list[str]]:

@@ -298,7 +298,7 @@ def open(directory):
         buffers={buffer["name"]: numpy.array(buffer["values"], dtype=float) for buffer in buffers},
         results=read("results.csv") if (folder / "results.csv").exists() else "",
         summary=read("summary.json"),
-        config=read("config.json"),
+        config=_core.config_text(str(folder / "config.json")),
         rounds=read("rounds.csv"),
         miners=read("miners.csv"),
         validators=read("validators.csv") if (folder / "validators.csv").exists() else "",
