@@ -9,7 +9,11 @@ import {config, downloaded, folder, open, press, program, root, runTests, stakem
 const read = (name) => readFileSync(join(folder, name), 'utf8');
 const texts = (page, selector) => page.$$eval(selector, (all) => all.map((one) => one.textContent));
 const rules = ['trimmed_mean', 'mean', 'krum'];
-for (const rule of rules) stakemine('run', config, '--rounds', '10', '--set', `/aggregation=${rule}`, '--out', rule);
+// The runs differ in more than three fields, so they are named after their folders.
+for (const rule of rules) {
+  const aggregation = rule === 'mean' ? rule : JSON.stringify({type: rule, byzantine_share: 0.2});
+  stakemine('run', config, '--rounds', '10', '--set', `/aggregation=${aggregation}`, '--out', rule);
+}
 
 await runTests({
   async 'the command and the buttons save the same figures'() {

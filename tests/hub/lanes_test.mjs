@@ -15,9 +15,9 @@ function rowsOf(name) {
   return lines.map((cells) => Object.fromEntries(cells.map((cell, i) => [heads[i], valueOf(cell)])));
 }
 
-const kCrashS = 1.5;
+const kCrashS = 1.5;  // The whale still works then, because it has downloaded its shards first.
 const network = (others, more = {}) => ({
-  seed: 1, rounds: 2, task: {type: 'synthetic', shards: 10 * others, shard_work: '0.3 Gflop'},
+  seed: 1, rounds: 2, task: {type: 'synthetic', shards: 10 * others, shard_work: '0.3 Gflop', shard_size: '250 kB'},
   miners: [{name: 'others', count: others, speed: {type: 'uniform', minimum: '0.5 Gflop/s', maximum: '1 Gflop/s'}},
            {name: 'whale', stake: 4, speed: '4 Gflop/s'}], ...more});
 const outage = (effect) => ({churn: [{type: 'window', from: `${kCrashS} s`, until: '9 s', groups: ['whale'], effect}]});

@@ -11,6 +11,7 @@ from table_files import HEADER, TIMING, InFolder, column_of, patients, write_csv
 
 PLACES = ("alder", "birch", "cedar", "elm", "fir")
 RTT = dict(zip(itertools.combinations(PLACES, 2), (20, 120, 150, 180, 95, 125, 150, 60, 90, 70), strict=True))
+CROWD = ("--set=/miners/0/count=100", '--set=/network/link={"bandwidth": "1 Gbit/s", "latency": "1 ms"}')
 KINDS = "--as nodes|links|pings|trace|tasks|weights|data"
 
 
@@ -86,7 +87,7 @@ class Guesses(Files):
             f"None,{name},0.5\n" for name in "abcdefg"
         )
         config, said = self.run_file(f"source,dest,time\n{rows}", "--as=pings")
-        self.assertAlmostEqual(self.summary()["round_s"], 1.342, 3)
+        self.assertAlmostEqual(self.fluid_round_s(), 1 + 0.18 + 2 * 0.8, 3)
         self.assertEqual(config["network"]["hub"]["region"], "a")
         self.assertNotIn("is unlikely", said)
         self.assertIn("is unlikely", self.run_config(config, "--set=/network/latency/unit=s").stderr)
@@ -116,7 +117,7 @@ class Nodes(Files):
             _, said = self.run_file(f"name,bandwidth_mbps\nalder,5\nbirch,8\ncedar,{gap}\nelm,4\n")
             self.assertEqual(said.count('"bandwidth_mbps" has no value in line 4; the median of 5 Mbit/s stands'), 2)
             self.assertEqual(self.miners("bandwidth_bps"), [5e6, 8e6, 5e6, 4e6])
-            self.assertAlmostEqual(self.summary()["round_s"], 1 + 2 * (20 + 0.02), 5)
+            self.assertAlmostEqual(self.fluid_round_s(), 1 + 2 * (20 + 0.02), 5)
 
     def test_a_node_without_a_stake_has_none(self):
         _, said = self.run_file("name,stake\nalder,9\nbirch,\ncedar,3\n")
@@ -147,7 +148,7 @@ class Nodes(Files):
     def test_speeds_and_both_directions_are_used(self):
         self.run_file("device,Upload (Mbps),Download (Mbps),tflops\na,8,80,0.002\nb,40,400,0.001\n")
         self.assertEqual(self.miners("speed_flops"), [2e9, 1e9])
-        self.assertAlmostEqual(self.summary()["round_s"], 1 + 0.5 + 10 + 2 * 0.02, 5)
+        self.assertAlmostEqual(self.fluid_round_s(), 1 + 0.5 + 10 + 2 * 0.02, 5)
 
     def test_nodes_without_a_place_are_spread(self):
         config, said = self.run_file("name,stake,region\na,9,Oslo\nb,7,Lima\nc,3,\n")
@@ -179,8 +180,8 @@ class Pings(Files):
         square = "".join(f"{a},{','.join(str(both.get((a, b), 0)) for b in PLACES)}\n" for a in PLACES)
         nested = {a: {b: both[a, b] for b in PLACES if b != a} for a in PLACES}
         for text in (pings(), f"rtt_ms,{','.join(PLACES)}\n{square}", json.dumps({"data": nested, "about": {}})):
-            self.run_file(text, sets=["--set=/miners/0/count=100"])
-            self.assertAlmostEqual(self.summary()["round_s"], 2.26, delta=0.005)
+            self.run_file(text, sets=CROWD)
+            self.assertAlmostEqual(self.fluid_round_s(), 2.26, delta=0.005)
 
     def test_a_failed_ping_is_no_short_way(self):
         for failed in ("", "-1", "timeout"):
@@ -188,12 +189,12 @@ class Pings(Files):
             self.assertEqual(config["network"]["hub"]["region"], "birch")
             self.assertIn("has no value in line 5", said)
             self.assertRegex(said, 'between "alder" and "fir".*the median of 47.5 ms one way stands in')
-            self.assertAlmostEqual(self.summary()["round_s"], 1 + 0.15 + 2 * (0.001 + 0.08), 5)
+            self.assertAlmostEqual(self.fluid_round_s(), 1 + 0.15 + 2 * 0.8, 5)
 
     def test_a_region_without_a_value_to_the_hub_is_named(self):
         config, said = self.run_file("from,a,b,c,d\na,,20,90,\nb,20,,,\nc,90,,,\nd,,,,\n")
         self.assertIn('omits 1 region without a value to "a": "d"', said)
-        self.assertAlmostEqual(self.summary()["round_s"], 1 + 0.09 + 2 * (0.001 + 0.08), 5)
+        self.assertAlmostEqual(self.fluid_round_s(), 1 + 0.09 + 2 * 0.8, 5)
         del config["network"]["latency"]["missing"]
         self.assertIn('or set "missing"', self.run_config(config, status=2).stderr)
 
@@ -216,20 +217,20 @@ class Pings(Files):
             self.assertIn(cause, self.command("inspect", "a.csv", "--as", kind, status=2).stderr)
 
     def test_pairs_give_latency_and_bandwidth(self):
-        self.run_file("sending_region,receiving_region,bitrate_bps,avgrtt\na,b,2e8,40\na,c,1e8,120\nb,c,1e8,96\n")
-        self.assertAlmostEqual(self.summary()["round_s"], 1 + 0.12 + 2 * (0.001 + 0.8), 5)
+        self.run_file("sending_region,receiving_region,bitrate_bps,avgrtt\na,b,2e8,40\na,c,5e7,120\nb,c,5e7,96\n")
+        self.assertAlmostEqual(self.fluid_round_s(), 1 + 0.12 + 2 * 1.6, 5)
 
     def test_the_statistics_of_ping_may_have_a_unit_in_their_names(self):
         rows = "a,b,30,40,90,0\na,c,100,120,150,0\nb,c,90,96,99,0\n"
         for names in ("min_ms,avg_ms,max_ms", "Min (ms),Mean (ms),Max (ms)", "p5_ms,p50_ms,p95_ms", "seq,time_ms,ttl"):
             self.run_file(f"src,dst,{names},loss_pct\n{rows}")
-            self.assertAlmostEqual(self.summary()["round_s"], 1 + 0.12 + 2 * (0.001 + 0.08), 5, names)
+            self.assertAlmostEqual(self.fluid_round_s(), 1 + 0.12 + 2 * 0.8, 5, names)
         self.assertIn("--as pings --column NAME", self.run_file(f"src,dst,best,usual,worst,lost\n{rows}")[1])
 
     def test_a_wide_log_of_throughputs_is_no_table_to_learn_from(self):
         rows = "".join(f"{a},{b},2e9{',x' * 8}\n" for a, b in itertools.permutations(PLACES, 2))
         self.run_file(f"src_region,dst_region,throughput_received,{','.join('klmnopqr')}\n{rows}")
-        self.assertAlmostEqual(self.summary()["round_s"], 1 + 2 * (0.001 + 0.04), delta=0.01)
+        self.assertAlmostEqual(self.fluid_round_s(), 1 + 2 * 0.04, delta=0.01)
 
 
 def graphml(edges, nodes='<node id="A"/><node id="B"/>', default="undirected"):
@@ -252,7 +253,7 @@ class Graphs(Files):
             'node [ id 1 host_bandwidth_up "5 Mbit" host_bandwidth_down "20 Mbit" ]\n'
             'node [ id 2 host_bandwidth_up "1 Mbit" ] edge [ source 0 target 1 latency "10 ms" ] ]'
         )
-        self.assertAlmostEqual(self.summary()["round_s"], 1 + 16 + 4 + 2 * 0.011, 5)
+        self.assertAlmostEqual(self.fluid_round_s(), 1 + 16 + 4 + 2 * 0.01, 5)
         self.assertNotIn("has no effect", str(self.summary()))
         self.run_config({**config, "miners": [{"count": 2}]})
         self.assertIn('have "host_bandwidth_up"', " ".join(self.summary()["warnings"]))
@@ -261,13 +262,13 @@ class Graphs(Files):
         self.need_workbooks()
         nodes = "".join(f'<node id="{name}"><data key="bandwidthup">1000</data></node>' for name in "AB")
         self.run_file(graphml(edge("AB", latency=10), nodes))
-        self.assertAlmostEqual(self.summary()["round_s"], 1 + 1e7 / 1024e3 + 0.08 + 2 * 0.011, 5)
+        self.assertAlmostEqual(self.fluid_round_s(), 1 + 1e7 / 1024e3 + 0.008 + 2 * 0.01, 5)  # The hub sends at 10 Gbit/s.
 
     def test_a_complete_graph_has_no_cables(self):
         lines = "".join(f"edge [ source {a} target {b} latency {ms / 2} ]\n" for (a, b), ms in RTT.items())
         nodes = "".join(f"node [ id {name} ]\n" for name in PLACES)
-        self.run_file(f"graph [\n{nodes}{lines}]", sets=["--set=/miners/0/count=100"])
-        self.assertAlmostEqual(self.summary()["round_s"], 2.26, delta=0.005)
+        self.run_file(f"graph [\n{nodes}{lines}]", sets=CROWD)
+        self.assertAlmostEqual(self.fluid_round_s(), 2.26, delta=0.005)
 
     def test_each_direction_of_an_edge_counts(self):
         self.need_workbooks()
@@ -318,7 +319,7 @@ class Traces(Files):
 
     def test_dates_and_foreign_names_are_proposed_with_their_keys(self):
         plain, _ = self.run_file("time_s,event,miner\n0,add,0\n4,add,1\n9,remove,0\n")
-        self.assertEqual(self.miners("shards"), [9, 5])
+        self.assertEqual(self.miners("shards"), [8, 4])  # Rounds take 1.21 s, and the second miner joins the fifth.
         expected = self.summary()["digest"]
         for times in (
             ("2024-02-29T23:59:58Z", "2024-03-01 00:00:02", "2024-03-01T01:00:07+01:00"),

@@ -22,7 +22,7 @@ class Case(InFolder):
 
     def assert_longest_round_trip(self, seconds):
         """A step takes 1 s. In each direction, a miner's own link adds 1 ms, and 80 ms for the model."""
-        self.assertAlmostEqual(self.summary()["round_s"], 1 + seconds + 2 * (0.001 + 0.08), 5)
+        self.assertAlmostEqual(self.fluid_round_s(), 1 + seconds + 2 * 0.8, 5)
 
 
 class Processors(Case):

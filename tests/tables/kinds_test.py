@@ -101,7 +101,7 @@ class Layouts(Proposals):
     def test_commas_in_the_names_of_places_do_not_separate(self):
         self.run_file("Oslo,NO Lima,PE 7\nLima,PE Pune,IN 30\nOslo,NO Pune,IN 50\n")
         self.assertEqual(column_of("run/miners.csv", "place"), ["Oslo,NO", "Lima,PE", "Pune,IN"])
-        self.assertAlmostEqual(column_of("run/miners.csv", "path_latency_s", float)[2], 0.038)
+        self.assertAlmostEqual(column_of("run/miners.csv", "path_latency_s", float)[2], 0.037)
 
     def test_an_unused_delay_is_named_with_its_remedy(self):
         graph = "graph [ node [ id 0 ] node [ id 1 ] edge [ source 0 target 1 LinkDelay 10 ] ]"
@@ -109,7 +109,7 @@ class Layouts(Proposals):
         self.assertIn('"LinkDelay" is not used, unless "latency_key" names it', said)
         config["network"]["topology"]["latency_key"] = "LinkDelay"
         self.assertNotIn("is not used", self.run_config(config).stderr)
-        self.assertAlmostEqual(column_of("run/miners.csv", "path_latency_s", float)[1], 0.011)
+        self.assertAlmostEqual(column_of("run/miners.csv", "path_latency_s", float)[1], 0.01)
 
     def test_one_column_is_named_as_the_cause(self):
         path = write_csv("a.csv", [[f"word{i}"] for i in range(30)])
@@ -161,11 +161,11 @@ class Matrices(Proposals):
             "0\t0.8\t0.02\n1.0\t0\t0.05\n0.02\t0.05\t0.01\n",
         ):
             self.run_file(text)
-            self.assertAlmostEqual(self.summary()["round_s"], 1 + 0.9 + 2 * (0.001 + 0.08), 5, text)
+            self.assertAlmostEqual(self.fluid_round_s(), 1 + 0.9 + 2 * 0.8, 5, text)
 
     def test_bandwidths_are_not_taken_for_times(self):
         self.run_file("Mbps,Oslo,Lima\nOslo,,8\nLima,8,\n")
-        self.assertAlmostEqual(self.summary()["round_s"], 1 + 2 * (0.001 + 10), 5)
+        self.assertAlmostEqual(self.fluid_round_s(), 1 + 2 * 10, 5)
 
     def test_a_gap_is_announced(self):
         _, said = self.run_file("from,Oslo,Lima,Pune\nOslo,,20,90\nLima,20,,\nPune,90,,\n")

@@ -34,7 +34,7 @@ class Shapes(InFolder):
 
 class Matrices(Shapes):
     def assert_round_trips(self, expected_ms):
-        self.assertAlmostEqual(self.summary()["round_s"], 1 + max(expected_ms) / 1000 + 2 * (0.001 + 0.08), 5)
+        self.assertAlmostEqual(self.fluid_round_s(), 1 + max(expected_ms) / 1000 + 2 * 0.8, 5)
 
     def test_one_side_names_the_other(self):
         hosts = ["10.0.0.7", "10.0.0.2", "10.0.0.9"]
@@ -304,7 +304,7 @@ class Traces(Shapes):
     def test_the_run_starts_when_the_first_miner_joins(self):
         config, _ = self.run_file("480,add,a\n484,add,b\n489,remove,a\n")
         self.assertTrue(config["faults"]["churn"][0]["shift_times"])
-        self.assertEqual(self.miners("shards"), [9, 5])
+        self.assertEqual(self.miners("shards"), [8, 4])  # Rounds take 1.21 s, and the second miner joins the fifth.
 
 
 if __name__ == "__main__":

@@ -126,8 +126,9 @@ class Forms(InFolder):
         if "shard_time" in config["task"]:
             return [line for line in said.splitlines() if line.startswith("They take")]
         self.run_config(config)
+        fluid_s = round(self.fluid_round_s(), 6)  # On a long path, TCP hides the bandwidth.
         times = column_of("run/rounds.csv", "virtual_time_s", float)
-        return [round(time, 6) for time in times], column_of("run/miners.csv", "shards")
+        return [round(time, 6) for time in times], column_of("run/miners.csv", "shards"), fluid_s
 
     def test_the_form_of_a_table_does_not_change_its_run(self):
         for make, seed in itertools.product((nodes, links, pings, trace, tasks), SEEDS):

@@ -49,7 +49,7 @@ class Doubts(InFolder):
             Path("net").write_text(text)
             self.run_config(self.inspect("net")[0])
             latencies = column_of("run/miners.csv", "path_latency_s", float)
-            self.assertEqual([round(1000 * latency) for latency in latencies], [1, 3, 6, 10], text)
+            self.assertEqual([round(1000 * latency) for latency in latencies], [0, 2, 5, 9], text)
         Path("net").write_text("a b {}\nb c {'latency'}\n")
         self.assertIn("net:2: the dictionary", self.command("inspect", "net", status=2).stderr)
         rows = [[i % 7, i % 5, i % 2] for i in range(3, 60)]

@@ -153,6 +153,12 @@ class InFolder(unittest.TestCase):
     def summary(self):
         return json.loads(Path("run/summary.json").read_text())
 
+    def fluid_round_s(self):
+        """Repeats the last run without TCP, as the formulas of the tests assume, and returns its round time."""
+        words = ("--set=/network/tcp=false", "--out=fluid", "--force", "--quiet")
+        self.command("run", "run/config.json", *words)
+        return json.loads(Path("fluid/summary.json").read_text())["round_s"]
+
     def read_column(self, path, field="stake", status=0, **options):
         """Gives the column to miners. Returns the rows of miners.csv, and the standard error."""
         group = {field: {"type": "csv", "path": path, "column": field, **options}}
