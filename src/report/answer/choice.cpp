@@ -101,6 +101,15 @@ std::string value_beside_limit(const CellNumber& number, const WrittenUnit& unit
   return plain_number(number.value / unit.size, std::min(1.0, first_digit_of(gap / unit.size))) + unit.name;
 }
 
+// Whether the one decimal of a percentage lies outside an interval whose ends are written with two.
+bool is_rounded_out_of_interval(const CellNumber& number) {
+  constexpr double kDecimal = 1e-3;
+  if (!is_percentage(number.unit) || margin_of(number) >= kDecimal) return false;
+  if (number.value < kDecimal || number.value > 1 - kDecimal) return false;  // written as "under" or "over"
+  const double written = rounded_to(number.value, kDecimal);
+  return written < number.low || written > number.high;
+}
+
 struct Notation {
   const WrittenUnit* unit = nullptr;
   bool has_ranges = false;  // instead of margins
@@ -114,6 +123,7 @@ struct Notation {
       const double digit = is_percentage(number.unit) ? std::min(0.1, first_digit_of(100 * margin)) : 0;
       return plain_number(rounded_to(std::clamp(exact, range.low, range.high) / unit->size, digit));
     };
+    if (has_ranges && !number.limit && is_rounded_out_of_interval(number)) value = end(number.value) + " %";
     if (has_ranges) return fmt::format("{} ({} to {})", value, end(number.low), end(number.high));
     if (is_percentage(number.unit)) return fmt::format("{} ± {:.{}f}", value, 100 * margin, percent_decimals(margin));
     return value + " ± " + plain_number(margin / unit->size, first_digit_of(margin / unit->size)) + unit->name;
