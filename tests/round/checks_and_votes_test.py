@@ -49,7 +49,8 @@ class Checks(unittest.TestCase):
 
     def test_probes_are_not_advised_for_rejected_shards(self):
         miners = [{"count": 5}, {"count": 1, "behavior": "free_rider"}]
-        protocol = {"deadline": 2, "reassign": 8, "dispatch": {}, "verification": {"type": "audit", "probability": 1}}
+        protocol = {"deadline": 2, "reassign": 8, "verification": {"type": "audit", "probability": 1}}
+        protocol["dispatch"] = {"probe": False}
         changes = {"miners": miners, "faults": {"loss": {"rate": 0.03}}, "protocol": protocol}
         summary = WholeRun(PROGRAM, BASE | changes).summary
         self.assertGreater(summary["outcomes"]["lost"], 0)

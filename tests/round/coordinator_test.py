@@ -63,7 +63,7 @@ def said(command: str, *flags: str, status: int = 0, **fields) -> str:
 
 class MessageTime(unittest.TestCase):
     def test_a_round_follows_the_formula(self) -> None:
-        link = {"link": {"latency": 0.02}}
+        link = {"link": {"latency": 0.02}, "tcp": False}
         for count in (1, 10, 104, 300):
             for network, rules in (
                 (link, {}),
@@ -145,7 +145,7 @@ class Dispatch(unittest.TestCase):
         self.assertIn("work moved from stake 16.7 %, pay moved from stake 16.7 %", said("run", protocol=STEALING))
 
     def test_a_chunk_has_shards_for_each_core(self) -> None:
-        tables = run(miners=[{"cores": 4}], protocol={"dispatch": {"chunk": 2}})
+        tables = run(miners=[{"cores": 4}], protocol={"dispatch": {"chunk": 2, "per_core": False}})
         self.assertEqual((end_s(tables), column(tables["history"], "shards")), (8, [8, 8, 8, 6]))
 
     def test_stake_is_the_first_right_and_other_ties_are_drawn(self) -> None:
@@ -176,7 +176,8 @@ class Dispatch(unittest.TestCase):
         self.assertEqual([row["outcome"] for row in tables["history"] if row["miner"] == "0"], ["counted", "down"])
 
     def test_shards_are_lost_if_no_miner_is_left(self) -> None:
-        tables = run(faults={"churn": [{"from": 1.5}]}, protocol=STEALING | {"deadline": 2, "reassign": 3})
+        protocol = {"dispatch": {"probe": False}, "deadline": 2, "reassign": 3}
+        tables = run(faults={"churn": [{"from": 1.5}]}, protocol=protocol)
         self.assertEqual((end_s(tables), column(tables["rounds"], "lost_shards")), (3, [27]))
 
     def test_lost_messages_cost_neither_shards_nor_miners(self) -> None:

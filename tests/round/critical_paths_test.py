@@ -10,6 +10,7 @@ from whole_run import WholeRun
 PROGRAM = sys.argv.pop(1)
 KINDS = ("queue", "download", "compute", "paused", "upload", "shared_link", "timeout", "coordinator", "votes")
 LINK = {"latency": 0.1, "bandwidth": 8e6}  # A megabyte takes a second.
+FLUIDS = {"link": LINK, "tcp": False}
 TREE = {"type": "tree", "fan_in": 2, "latency": 0, "bandwidth": 8e6}
 STEPS = {"type": "timing", "parameters": 1, "step_time": 1}
 MEGABYTE = STEPS | {"parameters": 250_000}
@@ -27,7 +28,7 @@ def outage(effect, begins, **more):
 
 class PathTest(unittest.TestCase):
     def paths(self, flags=("--history",), **fields):
-        tables = run_tables(PROGRAM, {"seed": 1, "rounds": 1, "network": {"link": LINK}, **fields}, flags)
+        tables = run_tables(PROGRAM, {"seed": 1, "rounds": 1, "network": FLUIDS, **fields}, flags)
         for path, row in zip(tables["waits"], tables["rounds"], strict=True):
             self.assertAlmostEqual(sum(float(path[f"{kind}_s"]) for kind in KINDS), float(row["duration_s"]), 8)
         return tables["waits"]
@@ -49,7 +50,7 @@ class AtAHub(PathTest):
         self.expect(path, miner=1, download=0.1, compute=1, paused=5, upload=0.1, link="")
 
     def test_other_transfers_fill_the_hub(self):
-        network = {"link": LINK, "hub": {"bandwidth": 4e6}}
+        network = FLUIDS | {"hub": {"bandwidth": 4e6}}
         (path,) = self.paths(task=shards(3, 1, 2), miners=[{"count": 3}], network=network)
         self.expect(path, download=2.1, compute=1, upload=4.1, shared_link=12, link="hub")
 
@@ -59,7 +60,7 @@ class AtAHub(PathTest):
             {"name": "road", "from": "home", "to": "town", "bandwidth": 16e6, "latency": 0},
             {"name": "lane", "from": "town", "to": "farm", "bandwidth": 8e6, "latency": 0},
         ]
-        network = {"type": "graph", "link": LINK, "nodes": nodes, "links": links}
+        network = FLUIDS | {"type": "graph", "nodes": nodes, "links": links}
         miners = [{"name": "many", "count": 7}, {"name": "odd", "speed": 5e8}]
         (path,) = self.paths(task=shards(8, 1), miners=miners, network=network)
         self.expect(path, miner=7, download=1.1, compute=2, upload=0.1, shared_link=3, link="road")
@@ -127,7 +128,7 @@ class Exchanges(PathTest):
 
     def test_the_full_link_of_a_tree_need_not_be_the_narrowest(self):
         regions = [{"name": "home", "groups": ["many"]}, {"name": "far", "groups": ["odd"], "downlink": 6e6}]
-        network = {"type": "regions", "link": LINK, "hub": {"bandwidth": 8e6}, "latency": 0, "regions": regions}
+        network = FLUIDS | {"type": "regions", "hub": {"bandwidth": 8e6}, "latency": 0, "regions": regions}
         miners = [{"name": "many", "count": 6}, {"name": "odd", "speed": 1e7}]
         (path,) = self.paths(task=shards(7, 1), miners=miners, network=network, exchange=TREE | {"fan_in": 3})
         self.assertEqual(path["link"], "hub")
@@ -144,7 +145,7 @@ class Exchanges(PathTest):
 
     def test_peers_do_not_wait_for_a_retry_that_was_given_up(self):
         miners = [{}, {"stake": 19, "speed": 1e8}]
-        protocol = {"deadline": 5, "reassign": 1}
+        protocol = {"deadline": 5, "reassign": 1, "whole_retries": True}
         (path,) = self.paths(task=shards(20), miners=miners, exchange="all_gather", protocol=protocol)
         self.expect(path, download=0.2, compute=9.8, upload=0.1)
 
@@ -178,7 +179,7 @@ class Exchanges(PathTest):
 
 class Summaries(unittest.TestCase):
     def summary(self, **fields):
-        return WholeRun(PROGRAM, {"seed": 1, "rounds": 1, "network": {"link": LINK}, **fields}).summary
+        return WholeRun(PROGRAM, {"seed": 1, "rounds": 1, "network": FLUIDS, **fields}).summary
 
     def causes(self, **fields):
         return {cause["name"]: cause for cause in self.summary(**fields)["waits"]["causes"]}
@@ -188,7 +189,7 @@ class Summaries(unittest.TestCase):
             ("all_gather", "download of updates 60 %, upload 21 %, computing 19 %"),  # 3.1 s, 1.1 s and 1 s
             ("all_reduce", "exchange 73 %, computing 27 %"),  # six steps of 0.45 s, and 1 s
         ):
-            config = {"rounds": 1, "task": MEGABYTE, "miners": [{"count": 4}], "network": {"link": LINK}}
+            config = {"rounds": 1, "task": MEGABYTE, "miners": [{"count": 4}], "network": FLUIDS}
             self.assertIn(f'"{words}"', WholeRun(PROGRAM, config | {"exchange": exchange}).findings)
 
     def test_an_asynchronous_run_divides_whole_assignments(self):

@@ -11,12 +11,14 @@ PROGRAM = sys.argv.pop(1)
 Config = dict[str, Any]
 MB = 10**6
 SHARDS = {"type": "synthetic", "shards": 4, "shard_time": 1, "shard_size": 0, "result_size": 0}
+# Without TCP, a cut breaks a transfer.
+FLUIDS = {"link": {"bandwidth": "32 Gbit/s", "latency": "10 ms"}, "tcp": False}
 # The far miners get their shards at 0.01 s, and upload from 1.01 s to 5.02 s.
 BASE = {
     "seed": 1,
     "rounds": 1,
     "task": SHARDS | {"result_size": 4 * MB},
-    "network": {"link": {"bandwidth": "32 Gbit/s", "latency": "10 ms"}, "hub": {"bandwidth": "1 Tbit/s"}},
+    "network": FLUIDS | {"hub": {"bandwidth": "1 Tbit/s"}},
     "miners": [{"name": "near", "count": 2}, {"name": "far", "count": 2, "bandwidth": "8 Mbit/s"}],
     "protocol": {"deadline": 20},
     "report": {"attack_baselines": False, "fault_baselines": False},
@@ -24,7 +26,7 @@ BASE = {
 STEPS = {"type": "timing", "parameters": MB, "step_time": 1}
 WALL = {"runtime": {"clock": "wall", "delay_scale": 0.5}}
 AUDITS = {"deadline": 20, "verification": {"type": "audit", "probability": 1}}
-TREE = {"type": "tree", "aggregators": 1, "wait": 10, "bandwidth": "1 Tbit/s"}
+TREE = {"type": "tree", "aggregators": 1, "wait": 10, "bandwidth": "1 Tbit/s", "latency": "1 ms"}
 
 
 def run(**fields: object) -> WholeRun:
@@ -71,7 +73,7 @@ class Partitions(unittest.TestCase):
     def test_every_kind_of_cut_breaks_a_transfer_at_its_beginning(self) -> None:
         period = {"from": 2.01, "until": 2.5}
         regions = [{"name": "here", "groups": ["near"]}, {"name": "there", "groups": ["far"]}]
-        network = {"type": "regions", "link": BASE["network"]["link"], "latency": 0, "regions": regions}
+        network = FLUIDS | {"type": "regions", "latency": 0, "regions": regions}
         for faults in (
             {"partitions": [period | {"groups": ["far"]}]},
             {"partitions": [period | {"regions": ["there"]}]},
@@ -87,7 +89,7 @@ class Partitions(unittest.TestCase):
 
     def test_a_region_loses_the_upload_of_its_aggregator(self) -> None:
         regions = [{"name": "here", "count": 2}, {"name": "there", "count": 2, "uplink": "8 Mbit/s"}]
-        network = {"type": "regions", "link": BASE["network"]["link"], "latency": 0, "regions": regions}
+        network = FLUIDS | {"type": "regions", "latency": 0, "regions": regions}
         faults = {"partitions": [{"regions": ["there"], "from": 2, "until": 3}]}
         result = run(miners=[{"count": 4}], network=network, exchange="tree", faults=faults)
         self.assertEqual(outcomes(result), FAR_IS_LOST)
@@ -120,7 +122,7 @@ class Partitions(unittest.TestCase):
 
 class Places(unittest.TestCase):
     PLACES = [{"name": "here", "groups": ["near"]}, {"name": "there", "groups": ["far"]}]
-    REGIONS = {"type": "regions", "link": BASE["network"]["link"], "latency": 0, "regions": PLACES}
+    REGIONS = FLUIDS | {"type": "regions", "latency": 0, "regions": PLACES}
     RINGS = ("all_reduce", {"type": "gossip", "size": 4}, {"type": "all_gather", "ring": True})
 
     def cut(self, *places: str, start_s: float = 1.3, **fields: object) -> WholeRun:
@@ -128,7 +130,7 @@ class Places(unittest.TestCase):
 
     def test_either_side_may_be_named(self) -> None:
         link = {"name": "cable", "from": "here", "to": "there", "bandwidth": "1 Tbit/s", "latency": 0}
-        graph = {"type": "graph", "link": BASE["network"]["link"], "nodes": self.PLACES, "links": [link]}
+        graph = FLUIDS | {"type": "graph", "nodes": self.PLACES, "links": [link]}
         for fields in (
             {},
             {"network": graph},
@@ -187,7 +189,7 @@ class Places(unittest.TestCase):
 
 class Probes(unittest.TestCase):
     def test_they_are_advised_only_if_a_miner_can_answer(self) -> None:
-        fields = {"task": SHARDS | {"shards": 40}, "protocol": {"deadline": 2, "dispatch": {}}}
+        fields = {"task": SHARDS | {"shards": 40}, "protocol": {"deadline": 2, "dispatch": {"probe": False}}}
         for name, fault in (("churn", {}), ("partitions", {"groups": ["near", "far"]})):
             gone = run(faults={name: [fault | {"from": 1.5}]}, **fields).findings
             self.assertIn("all miners were down or cut off for good", gone)
@@ -202,6 +204,7 @@ class Validators(unittest.TestCase):
     def test_the_leader_gives_up_a_transfer_that_was_cut(self) -> None:
         slow = {"bandwidth": "8 Mbit/s"}
         fields = self.VOTES | {"task": BASE["task"], "validators": [{"count": 3, **slow}, {"name": "x", **slow}]}
+        fields["consensus"] = {"type": "quorum", "leader": {"timeout": 2, "link": "hub"}}
         plain = run(**fields)
         for start_s, extra_s in ((2, 0), (4.5, 1.5), (100, 0)):
             with self.subTest(start_s=start_s):

@@ -12,15 +12,17 @@ Config = dict[str, Any]
 Tables = dict[str, Table]
 MB = 10**6
 LINK = {"bandwidth": "8 Mbit/s", "latency": "10 ms"}  # A megabyte takes 1 s.
+FLUIDS = {"link": LINK, "tcp": False}
 BASE = {
     "seed": 1,
     "rounds": 1,
-    "network": {"link": LINK},
+    "network": FLUIDS,
     "miners": [{"name": "a", "count": 3}, {"name": "b", "count": 1}],
     "report": {"attack_baselines": False},
 }
 SHARDS = {"type": "synthetic", "shards": 4, "shard_work": "1 Gflop", "shard_size": 0, "result_size": 0}
-TWO = {"type": "tree", "aggregators": 2}
+FAST_TREE = {"type": "tree", "bandwidth": "10 Gbit/s", "latency": "1 ms"}
+TWO = FAST_TREE | {"aggregators": 2}
 # A round takes 1.024 s: a shard 1 s, a miner's hop 11 ms, and the coordinator's hop 1 ms.
 TREE = BASE | {"task": SHARDS, "exchange": TWO, "protocol": {"deadline": 9}}
 # Miners compute for 1 s, an update has 12 MB, and a hop has a latency of 20 ms.
@@ -30,7 +32,7 @@ DATA = {"type": "make_classification", "n_samples": 150, "n_features": 4, "n_inf
 TRAINING = {"type": "learning", "data": DATA, "placement": "iid", "training": "federated_averaging"}
 LEARNING = BASE | {"rounds": 4, "task": TRAINING, "miners": [{"count": 8}, {"count": 2, "behavior": "sign_flip"}]}
 ONE_SLOW = [{"count": 3}, {"count": 1, "speed": "0.25 Gflop/s"}]
-AUDITS = {"deadline": 9, "verification": {"type": "audit", "probability": 1}}
+AUDITS = {"deadline": 9, "verification": {"type": "audit", "probability": 1}, "coordinator_speed": 1e30}
 VOTES = {"validators": [{"count": 4}], "consensus": "quorum"}
 YUMA = {"validators": [{"count": 2}], "consensus": "yuma", "incentives": {"reward": "consensus"}}
 CRASH = {"churn": [{"groups": ["b"], "from": 0.5}]}
@@ -54,7 +56,7 @@ def rewards(tables: Tables) -> list[str]:
 
 def regions(counts: tuple[int, ...], uplink: str) -> Config:
     entries = [{"name": f"r{index}", "count": count, "uplink": uplink} for index, count in enumerate(counts)]
-    return {"type": "regions", "link": LINK, "latency": 0, "regions": entries}
+    return FLUIDS | {"type": "regions", "latency": 0, "regions": entries}
 
 
 def vote_s(config: Config) -> float:
@@ -78,7 +80,7 @@ class Case(unittest.TestCase):
 
 class FaultsInTrees(Case):
     def test_each_hop_has_jitter(self) -> None:
-        self.expect(run(TREE, network={"link": LINK | {"jitter": 0.1}}), 1.424)
+        self.expect(run(TREE, network=FLUIDS | {"link": LINK | {"jitter": 0.1}}), 1.424)
 
     def test_a_duplicate_uses_the_link_twice(self) -> None:
         tables = run(TREE, task=SHARDS | {"result_size": MB}, faults={"duplicates": {"rate": 1}})
@@ -93,7 +95,7 @@ class FaultsInTrees(Case):
     def test_a_partition_cuts_off_a_miner_or_a_region(self) -> None:
         self.expect(run(TREE, exchange=TWO | {"wait": 2}, faults={"partitions": [{"groups": ["b"]}]}), 2.002, "lost")
         faults = {"partitions": [{"regions": ["r1"], "from": 0.5}]}
-        tables = run(TREE, exchange="tree", network=regions((2, 2), "1 Gbit/s"), faults=faults)
+        tables = run(TREE, exchange=FAST_TREE, network=regions((2, 2), "1 Gbit/s"), faults=faults)
         self.expect(tables, 9, "lost", "lost")
         self.assertEqual(last(tables, "lost_messages"), 1)
 
@@ -117,7 +119,7 @@ class RelayingTrees(Case):
         self.expect(tables, 1.024 + 1 + 1)
         self.assertEqual((last(tables, "bytes"), last(tables, "messages")), (8 * MB, 14))
         for uplink, relay_s in (("4 Mbit/s", 4), ("1 Gbit/s", 1)):
-            exchange = {"type": "tree", "bandwidth": "16 Mbit/s"}
+            exchange = FAST_TREE | {"bandwidth": "16 Mbit/s"}
             self.expect(run(config, exchange=exchange, network=regions((2, 2), uplink)), 2.024 + relay_s)
 
     def test_a_crash_costs_only_its_own_update(self) -> None:
@@ -173,7 +175,7 @@ class CombiningTrees(Case):
 
 class Rings(Case):
     def test_each_piece_has_its_faults(self) -> None:
-        self.expect(run(RING, network={"link": LINK | {"jitter": 0.1}}), 1 + OF_FOUR_S + 0.6)
+        self.expect(run(RING, network=FLUIDS | {"link": LINK | {"jitter": 0.1}}), 1 + OF_FOUR_S + 0.6)
         self.expect(run(RING, faults={"duplicates": {"rate": 1}}), 1 + 6 * 6.02)
         tables = run(RING, faults={"loss": {"windows": [{"until": 1.5}], "retransmit": {}}})
         self.expect(tables, 2 + OF_FOUR_S)
@@ -291,7 +293,7 @@ class AllToAll(Case):
 class SharedLinks(Case):
     def test_a_wait_can_end_early(self) -> None:
         link = {"name": "xy", "from": "x", "to": "y", "bandwidth": "8 Mbit/s", "latency": 0, "sharing": "shared"}
-        network = {"type": "graph", "link": LINK, "nodes": [{"name": "x"}, {"name": "y", "share": 1}], "links": [link]}
+        network = FLUIDS | {"type": "graph", "nodes": [{"name": "x"}, {"name": "y", "share": 1}], "links": [link]}
         config = BASE | {"task": SHARDS | {"result_size": MB // 2}, "network": network, "miners": ONE_SLOW}
         self.expect(run(config, protocol={"quorum": 3}), 2.52, "not_needed")
         self.expect(run(config, protocol={"deadline": 4.2}), 4.2, "late")

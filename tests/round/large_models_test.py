@@ -12,12 +12,13 @@ PROGRAM = sys.argv.pop(1)
 TASK = {"type": "timing", "parameters": 10**9, "number_size": 1, "local_steps": 2, "step_work": 3e10, "shards": 60}
 MINERS = [{"name": name, "stake": stake, "speed": stake * 1e9} for name, stake in (("a", 3), ("b", 2), ("c", 1))]
 LINK = {"bandwidth": 8e9, "latency": 1e-6}
+NETWORK = {"hub": {"bandwidth": 1e15}, "link": LINK, "tcp": False}
 CHUNKS = {"dispatch": {"chunk": 5, "steal": False}}
 SUMS = CHUNKS | {"accumulate": True}
 
 
 def run(protocol, **fields):
-    config = {"seed": 1, "rounds": 1, "task": TASK, "miners": MINERS, "network": {"hub": {"bandwidth": 1e15}, "link": LINK}}
+    config = {"seed": 1, "rounds": 1, "task": TASK, "miners": MINERS, "network": NETWORK}
     return WholeRun(PROGRAM, config | {"protocol": protocol} | fields, ["--history"])
 
 
@@ -133,7 +134,7 @@ class Sums(unittest.TestCase):
             run(SUMS | {"verification": "overlap"})
 
     def test_warnings_name_full_links_and_needless_sums(self):
-        narrow = {"network": {"hub": {"bandwidth": 1e9}, "link": LINK}}
+        narrow = {"network": NETWORK | {"hub": {"bandwidth": 1e9}}}
         self.assertRegex(warnings(run(CHUNKS, **narrow)), "results fill a link.*/protocol/accumulate")
         self.assertRegex(warnings(run(CHUNKS | {"replication": {"copies": 2}}, **narrow)), "results fill a link")
         self.assertNotIn("results fill", warnings(run(SUMS, **narrow)) + warnings(run({}, **narrow)))

@@ -143,7 +143,7 @@ class AbsentMiners(unittest.TestCase):
 
     def test_the_answer_names_probe_if_all_miners_were_overdue(self):
         faults = churn({"from": 1.5, "until": 4, "effect": "pause"})
-        protocol = {"dispatch": {}, "reassign": 1, "deadline": 2}
+        protocol = {"dispatch": {"probe": False}, "reassign": 1, "deadline": 2}
         result = run(task=shards(30, 1), miners=[{"count": 3}], faults=faults, protocol=protocol)
         self.assertEqual(lost(result), 27)
         self.assertIn("probe", result.findings)
@@ -260,6 +260,7 @@ class Reputation(unittest.TestCase):
     def test_honest_miners_steal_as_before(self):
         fields = {"rounds": 3, "task": shards(30, 1), "miners": [{"stake": 50}, {"stake": 30}, {"stake": 20}]}
         protocol = {"dispatch": {}, "verification": {"type": "audit", "probability": 0.1}, "reputation": {}}
+        protocol["coordinator_speed"] = 1e30
         self.assertAlmostEqual(end_s(run(protocol=protocol, **fields)), 3 * 10.02)
 
 
@@ -334,7 +335,7 @@ class Lateness(unittest.TestCase):
 class Votes(unittest.TestCase):
     def test_asynchronous_votes_share_the_link_of_the_hub(self):
         fields = {"rounds": 3, "task": shards(4, 0.25), "miners": [{"count": 4}], "consensus": "quorum"}
-        fields |= {"validators": [{"count": 100}], "network": {"hub": {"bandwidth": "10 Mbit/s"}}}
+        fields |= {"validators": [{"count": 100}], "network": {"hub": {"bandwidth": "10 Mbit/s"}, "tcp": False}}
         result = run(protocol={"mode": "asynchronous", "asynchronous": {"buffer": 4}}, **fields)
         self.assertLess(8 * result.summary["bytes"] / end_s(result), 10e6)
         self.assertAlmostEqual(end_s(result), end_s(run(**fields)), delta=0.01)
@@ -363,7 +364,7 @@ class UnequalShards(unittest.TestCase):
         self.assertIn("work moved from stake 25.0 %", result.findings)
 
     def test_cores_wait_for_the_slowest_shard_of_a_chunk(self):
-        for protocol, expected_s in (({}, 3), ({"dispatch": {}}, 4), ({"dispatch": {"per_core": True}}, 3)):
+        for protocol, expected_s in (({}, 3), ({"dispatch": {"per_core": False}}, 4), ({"dispatch": {}}, 3)):
             self.assertEqual(self.round_s(timed(3, 1, 1, 1), [{"cores": 2}], **protocol), expected_s)
 
     def test_prefetching_hides_the_latency(self):

@@ -39,8 +39,9 @@ class Chunks(unittest.TestCase):
 
     def test_the_last_miner_repeats_what_it_has_failed(self):
         protocol = {"deadline": 20, "reassign": 1, "dispatch": {}}
+        task = TASK | {"reference_speed": "1 Gflop/s"}
         for others in ([], [{"speed": 1}]):
-            self.assertEqual(lost([{"name": "x"}, *others], protocol, [(0.3, 0.4)]), 0)
+            self.assertEqual(lost([{"name": "x"}, *others], protocol, [(0.3, 0.4)], task=task), 0)
 
     def test_a_miner_is_probed_after_an_overlong_shard(self):
         task = TASK | {"shard_time": {"type": "explicit", "values": [100] + [1] * 7}}

@@ -20,7 +20,7 @@ from printed import words_of
 
 PROGRAM = str(Path(sys.argv.pop(1)).absolute())
 # With this seed, the first of two miners gets the second half of the shards in round 1.
-BASE = {"seed": 1, "rounds": 1, "network": {"link": {"latency": 0}}, "miners": [{"count": 2}]}
+BASE = {"seed": 1, "rounds": 1, "network": {"link": {"latency": 0}, "tcp": False}, "miners": [{"count": 2}]}
 NO_SIZES = {"type": "synthetic", "shard_size": 0, "result_size": 0}
 LOGNORMAL = {"type": "lognormal", "median": 2, "sigma": 1}
 SHARED = {"dispatch": {"queue": "shared"}}
@@ -90,7 +90,7 @@ class Times(unittest.TestCase):
         self.assertEqual(end_s(job(1, 1, 1, 1, 4), protocol=SHARED), 6)
 
     def test_only_a_chunk_for_all_cores_waits_for_its_slowest_shard(self):
-        for protocol, time_s in (({}, 3), ({"dispatch": {}}, 4), ({"dispatch": {"per_core": True}}, 3)):
+        for protocol, time_s in (({}, 3), ({"dispatch": {"per_core": False}}, 4), ({"dispatch": {}}, 3)):
             with self.subTest(protocol):
                 self.assertEqual(end_s(job(3, 1, 1, 1), miners=[{"cores": 2}], protocol=protocol), time_s)
 

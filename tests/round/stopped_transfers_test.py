@@ -18,7 +18,7 @@ from whole_run import WholeRun
 PROGRAM = sys.argv.pop(1)
 MB = 10**6
 NARROW, WIDE = 8 * MB, 8000 * MB
-STAR = {"hub": {"bandwidth": NARROW}, "link": {"bandwidth": WIDE, "latency": 0}}
+STAR = {"hub": {"bandwidth": NARROW}, "link": {"bandwidth": WIDE, "latency": 0}, "tcp": False}
 # In each network, all miners share one link that carries 1 MB/s.
 NETWORKS = {
     "star": STAR,
@@ -26,6 +26,7 @@ NETWORKS = {
         "type": "regions",
         "hub": {"region": "home", "bandwidth": WIDE},
         "link": STAR["link"],
+        "tcp": False,
         "regions": [{"name": "home", "share": 0}, {"name": "far", "share": 1, "uplink": NARROW, "downlink": NARROW}],
         "latency": [[0, 0], [0, 0]],
     },
@@ -33,6 +34,7 @@ NETWORKS = {
         "type": "graph",
         "hub": {"bandwidth": WIDE},
         "link": STAR["link"],
+        "tcp": False,
         "nodes": [{"name": "home"}, {"name": "far", "share": 1}],
         "links": [{"name": "cable", "from": "home", "to": "far", "bandwidth": NARROW, "latency": 0}],
     },
@@ -68,12 +70,12 @@ def lost_shards(result):
 
 
 class Case(unittest.TestCase):
-    def expect(self, result, time_s, down_mb=0, up_mb=0, copies=1):
+    def expect(self, result, time_s, down_mb=0, up_mb=0):
         hub = result.summary["hub"]
         self.assertAlmostEqual(duration_s(result), time_s, delta=0.02)
         self.assertAlmostEqual(hub["bytes_to_nodes"] / MB, down_mb, delta=0.02)
         self.assertAlmostEqual(hub["bytes_to_hub"] / MB, up_mb, delta=0.02)
-        self.assertAlmostEqual(copies * result.summary["bytes"], hub["bytes_to_nodes"] + hub["bytes_to_hub"], delta=4)
+        self.assertAlmostEqual(result.summary["bytes"], hub["bytes_to_nodes"] + hub["bytes_to_hub"], delta=4)
 
 
 class FailedMiners(Case):
@@ -106,15 +108,15 @@ class FailedMiners(Case):
 
     def test_both_copies_of_a_duplicate_stop(self):
         rules, faults = protocol(5, heartbeat=True), failure(3) | {"duplicates": {"rate": 1}}
-        self.expect(run(task(2, down_mb=10), rules, faults=faults), 22.5, down_mb=21.5, copies=2)
-        self.expect(run(task(2, up_mb=10), rules, faults=faults), 22, up_mb=21, copies=2)
+        self.expect(run(task(2, down_mb=10), rules, faults=faults), 22.5, down_mb=21.5)
+        self.expect(run(task(2, up_mb=10), rules, faults=faults), 22, up_mb=21)
 
     def test_a_prefetched_chunk_does_not_follow(self):
         """The survivor downloads four chunks without a gap, and then computes the last one."""
         for copies in (1, 2):
             faults = failure(2) | {"duplicates": {"rate": copies - 1}}
             result = run(task(4, 10), protocol(5, 1, heartbeat=True, prefetch=1), faults=faults)
-            self.expect(result, 40 * copies + 2, down_mb=40 * copies + 1, copies=copies)
+            self.expect(result, 40 * copies + 2, down_mb=40 * copies + 1)
 
     def test_the_downloads_of_all_cores_stop(self):
         miners = [{"name": "steady"}, {"name": "fragile", "cores": 3}]

@@ -19,7 +19,7 @@ BASE = {
     "seed": 1,
     "rounds": 20,
     "task": TASK | {"shards_per_miner": 1},
-    "network": {"type": "star", "link": {"bandwidth": "1 Gbit/s", "latency": "10 ms"}},
+    "network": {"type": "star", "link": {"bandwidth": "1 Gbit/s", "latency": "10 ms"}, "tcp": False},
     "miners": [{"count": 4}],
 }
 ONE_SLOW = [{"count": 9}, {"count": 1, "speed": "50 Mflop/s"}]
@@ -73,7 +73,8 @@ class EqualMiners(unittest.TestCase):
     def test_no_place_in_a_region_or_a_tree_delivers_the_first_copy_more_often(self) -> None:
         copies = {"replication": {"copies": 2}}
         regions = [{"name": "hub", "count": 0}] + [{"name": name, "count": 2, "downlink": 1e8} for name in "ab"]
-        base = {"rounds": 1000, "task": {"type": "synthetic", "shards_per_miner": 2}, "protocol": copies}
+        task = {"type": "synthetic", "shards_per_miner": 2, "shard_size": "250 kB"}
+        base = {"rounds": 1000, "task": task, "protocol": copies}
         for fields in (
             {"network": {"type": "regions", "tcp": {}, "latency": "10 ms", "regions": regions}},
             {"exchange": {"type": "tree", "aggregators": 2}, "protocol": copies | {"message_time": "5 ms"}},

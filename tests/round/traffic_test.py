@@ -18,7 +18,7 @@ def run(protocol, **changes):
         "rounds": 1,
         "task": {"type": "synthetic", "shards": 4, "shard_work": "1 Gflop", "shard_size": 0, "result_size": MB},
         "miners": [{"count": 3}, {"name": "fragile"}],
-        "network": {"link": {"bandwidth": 8 * MB, "latency": 0}},
+        "network": {"link": {"bandwidth": 8 * MB, "latency": 0}, "tcp": False},
         "protocol": protocol,
     }
     return WholeRun(PROGRAM, config | changes).summary
@@ -55,9 +55,8 @@ class Uploads(unittest.TestCase):
     def test_an_outage_of_the_hub_ends_all(self):
         self.expect(run({"deadline": 3}, faults={"hub_outage": [{"from": 1.5, "until": 1.6}]}), 2)
 
-    def test_a_duplicate_counts_twice_only_on_the_links(self):
-        summary = run({"deadline": 9}, faults={"duplicates": {"rate": 1}})
-        self.assertEqual((summary["bytes"], summary["hub"]["bytes_to_hub"]), (4 * MB, 8 * MB))
+    def test_a_duplicate_counts_twice(self):
+        self.expect(run({"deadline": 9}, faults={"duplicates": {"rate": 1}}), 8)
 
 
 if __name__ == "__main__":
