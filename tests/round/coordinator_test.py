@@ -261,6 +261,13 @@ class Studies(unittest.TestCase):
         self.assertRegex(text, "Bottleneck.* chunks of .*--set /protocol/dispatch/chunk=")
         self.assertRegex(text, r"not by stake .* 0 % → 1\d")
 
+    def test_scale_raises_slow_miners_to_the_median_of_ranked_speeds(self) -> None:
+        # The fifth of nine ranked miners has 200 Mflop/s.
+        miners = [{"count": 9, "speed": {"type": "zipf", "maximum": 1e9, "exponent": 1}}, {"count": 2, "speed": 2e7}]
+        task = {"type": "timing", "parameters": 1, "step_work": 1e9}
+        text = said("scale", "--nodes", "11", "--repetitions", "1", "--verbose", miners=miners, task=task)
+        self.assertIn("/miners/1/speed=200Mflop/s", text)
+
     def test_an_identity_brings_a_place_in_the_queue(self) -> None:
         game = {"deviations": [{"name": "splitting", "group": "c", "set": {"/identities": 3}}]}
         self.assertIn("splitting gains 80 %", said("incentives", game=game, protocol=STEALING))  # 3/5 against 1/3

@@ -30,17 +30,21 @@ constexpr double kHighestRate_bps = 1e15;
 constexpr double kHighestSpeed_flops = 1e18;
 constexpr double kShortestTime_s = 1e-9;
 
+constexpr std::uint64_t kDraws = 255;
+
 // Returns the median of a sample, with three digits. \param by_stake turns each drawn stake into a value; may be null.
-double median_of_draws(const config::Quantity& quantity, const config::ByStake::Options* by_stake) {
-  constexpr std::uint64_t kDraws = 255;
+// \param owners how many get a value. It matters if the values fall with the rank, as those of "zipf" do.
+double median_of_draws(const config::Quantity& quantity, const config::ByStake::Options* by_stake,
+                       std::uint64_t owners) {
   constexpr std::uint64_t kSeed = 0;
   const auto distribution = quantity.make();
-  const std::uint64_t length = distribution->length().value_or(kDraws);  // Only a list of values has a length.
-  const std::uint64_t draws = std::min(length, kDraws);
+  const std::optional<std::uint64_t> listed = distribution->length();  // Only a list of values has a length.
+  const std::uint64_t length = listed.value_or(owners);
+  const std::uint64_t draws = std::min(listed.value_or(kDraws), kDraws);
   std::vector<double> sample;
   for (std::uint64_t draw = 0; draw < draws; ++draw) {
     KeyedRandom random{kSeed, Purpose::typical_value, draw};
-    const std::uint64_t index = draw * length / draws;  // The draws are spread evenly over a list.
+    const std::uint64_t index = draw * length / draws;  // The draws are spread evenly over the owners.
     double drawn = distribution->sample(index, random);
     if (by_stake != nullptr) drawn = config::ByStake{*by_stake}.sample_at(drawn, random);
     sample.push_back(drawn);
@@ -53,7 +57,8 @@ double median_of_draws(const config::Quantity& quantity, const config::ByStake::
 // Returns the number of a field, or the median of its distribution.
 // \param stake of the field's group; absent: one token. Only the distribution "by_stake" needs it.
 double typical_value(const config::Value& value, const config::FieldOptions& options,
-                     const std::optional<config::Quantity>& stake, const config::UnlistedChoices& unlisted) {
+                     const std::optional<config::Quantity>& stake, std::uint64_t owners,
+                     const config::UnlistedChoices& unlisted) {
   // Read the value as a Quantity. The `unlisted` choices let it name a user's own distribution.
   config::Reader reader{"", ""};
   reader.unlisted = unlisted;
@@ -63,8 +68,8 @@ double typical_value(const config::Value& value, const config::FieldOptions& opt
 
   if (quantity.is_constant()) return quantity.constant();
   const auto* const by_stake = config::ByStake::options_of(quantity);
-  if (by_stake == nullptr) return median_of_draws(quantity, nullptr);
-  if (stake) return median_of_draws(*stake, by_stake);
+  if (by_stake == nullptr) return median_of_draws(quantity, nullptr, owners);
+  if (stake) return median_of_draws(*stake, by_stake, owners);
   // Evaluate value * (stake / at_stake)^exponent for a stake of one token.
   return by_stake->value / std::pow(by_stake->at_stake, by_stake->exponent);
 }
@@ -122,6 +127,7 @@ class ReliefFinder {
       weight_ = static_cast<double>(group.nodes());
       list_weight_ = miners_;
       stake_ = group.stake.value_or(1);
+      owners_ = group.count.value_or(0);
       // A speed "by_stake" has a random scatter if its `sigma` is positive. Note it, so that take_reliefs() can offer
       // to remove it.
       const auto* const speed_by_stake = config::ByStake::options_of(group.speed);
@@ -266,7 +272,7 @@ class ReliefFinder {
     // If the field follows stake in all groups, compare them at a stake of one token (std::nullopt).
     const bool is_for_one_token = by_stake_.contains(path_.back());
     const auto stake = is_for_one_token ? std::nullopt : std::optional{stake_};
-    return typical_value(value, field.options(), stake, unlisted_);
+    return typical_value(value, field.options(), stake, owners_, unlisted_);
   }
 
   // Adds a field that counts equal parts, such as servers. \param value is null if the config leaves the field out.
@@ -345,6 +351,7 @@ class ReliefFinder {
   std::vector<std::string> path_;
   config::UnlistedChoices unlisted_;              // of the present struct
   config::Quantity stake_;                        // of the present group
+  std::uint64_t owners_ = kDraws;                 // likewise; outside of groups, each draw has an owner
   std::set<std::vector<std::string>> scattered_;  // the paths of speeds that follow stake only roughly
   std::set<std::string> by_stake_;                // the keys that follow stake in all groups
   Change found_;
