@@ -140,4 +140,8 @@ std::string difference_at_start(const std::filesystem::path& left, const std::fi
   return table_difference(read_table(left), read_table(right), ignored, rows);
 }
 
+double number_in_table(const std::filesystem::path& table, const std::string& column, std::uint64_t row) {
+  return std::stod(read_table(table).at(column).at(row - 1));
+}
+
 }  // namespace stakemine::test

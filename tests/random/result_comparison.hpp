@@ -24,4 +24,7 @@ namespace stakemine::test {
 [[nodiscard]] std::string difference_at_start(const std::filesystem::path& left, const std::filesystem::path& right,
                                               std::uint64_t rows, const std::set<std::string>& ignored);
 
+/// The number in a cell of a table, whose rows count from 1.
+[[nodiscard]] double number_in_table(const std::filesystem::path& table, const std::string& column, std::uint64_t row);
+
 }  // namespace stakemine::test

@@ -42,6 +42,17 @@ std::set<std::string> refused_places(const Outcome& outcome) {
   return places;
 }
 
+// An asynchronous run may end before a late miner responds. Then nothing happens to the response.
+// Its last round also has the bytes of the updates that only later rounds would take.
+std::string asynchronous_difference(const fs::path& longer, const fs::path& shorter, std::uint64_t rounds) {
+  std::set<std::string> ignored{"lost_messages", "retransmissions", "duplicates"};
+  if (std::string found = difference_at_start(longer, shorter, rounds - 1, ignored); !found.empty()) return found;
+  if (number_in_table(shorter, "bytes", rounds) < number_in_table(longer, "bytes", rounds))
+    return "the last round has fewer bytes than in a longer run";
+  ignored.insert("bytes");
+  return difference_at_start(longer, shorter, rounds, ignored);
+}
+
 }  // namespace
 
 bool is_legal_end(const Outcome& outcome) {
@@ -164,11 +175,9 @@ std::string Trial::compare_fewer_rounds(KeyedRandom& random) const {
   const Outcome outcome = run_to_end(builds_.tested, words);
   if (outcome.status == 2) return "";  // the config names a later round
   if (outcome.status != 0) return told(outcome);
-  // An asynchronous run may end before a late miner responds. Then nothing happens to the response.
-  const std::set<std::string> faults_of_messages{"lost_messages", "retransmissions", "duplicates"};
-  const std::string difference =
-      difference_at_start(folder_ / "reference" / "rounds.csv", folder_ / name / "rounds.csv", fewer,
-                          is_asynchronous_ ? faults_of_messages : std::set<std::string>{});
+  const fs::path longer = folder_ / "reference" / "rounds.csv", shorter = folder_ / name / "rounds.csv";
+  const std::string difference = is_asynchronous_ ? asynchronous_difference(longer, shorter, fewer)
+                                                  : difference_at_start(longer, shorter, fewer, {});
   return difference.empty() ? "" : fmt::format("rounds.csv of {} rounds: {}", fewer, difference);
 }
 

@@ -69,6 +69,16 @@ Json ready_for_absence(Json config) {
   return config;
 }
 
+// Some defaults follow the median, the number or the written latencies of all miners, also of absent ones.
+Json with_written_defaults(Json config) {
+  if (Json& tcp = config["network"]["tcp"]; tcp.is_object()) tcp.emplace("max_window", "3 MB");
+  if (has_tree(config)) config["exchange"].emplace("latency", "20 ms");
+  const Json check = at(config, "/protocol/verification/type");
+  if (check == "audit" || check == "credibility") config["protocol"].emplace("coordinator_speed", "1 Gflop/s");
+  if (is_asynchronous(config)) config["protocol"]["asynchronous"].emplace("buffer", 3);
+  return config;
+}
+
 Json with_absent(const Json& config, Json group) {
   group["name"] = "absent";
   Json changed = with_group(config, group);
@@ -91,7 +101,7 @@ bool stake_of_absent_counts(const Json& config) {
 }
 
 void absent_miner_may_be_anybody(const LawCase& law_case) {
-  const Json config = ready_for_absence(law_case.base.resolved);
+  const Json config = with_written_defaults(ready_for_absence(law_case.base.resolved));
   const LawRun usual = law_case.runner.run("usual", with_absent(config, {{"stake", 3}}));
   expect_nothing(usual, "absent", "shards");
   expect_nothing(usual, "absent", "results");
@@ -108,7 +118,7 @@ void absent_miner_may_be_anybody(const LawCase& law_case) {
 // regions, grids and trees, and the numbers of the validators, by which their random values are drawn.
 // Asynchronous miners share no round in which they could divide a global batch anew.
 void absent_miner_changes_nothing(const LawCase& law_case) {
-  Json config = ready_for_absence(law_case.base.resolved);
+  Json config = with_written_defaults(ready_for_absence(law_case.base.resolved));
   const Json network = at(config, "/network/type");
   require(!stake_of_absent_counts(config) && config["validators"].empty() && network != "regions" &&
           network != "graph" && at(config, "/exchange/formation") != "grid" && !has_tree(config) &&
@@ -317,7 +327,7 @@ void miner_that_is_out_gets_no_more(const LawCase& law_case) {
 }
 
 // Exceptions: a partition of all miners leaves them their rings and the upper hops of a tree, and validators are
-// outside.
+// outside. TCP waits for the end of a partition or of an outage of the hub, but a window loses whole messages.
 void all_cuts_are_alike(const LawCase& law_case) {
   Json config = ready_for_absence(law_case.base.resolved);
   require(at(config, "/exchange/type") == "hub" && config["validators"].empty() &&
@@ -326,9 +336,14 @@ void all_cuts_are_alike(const LawCase& law_case) {
   Json period{{"from", 0.31 * end_s}, {"until", 0.43 * end_s}};
   Json with_window = config;
   with_window["faults"]["loss"]["windows"].push_back(period);
+  Json with_outage = config;
+  with_outage["faults"]["hub_outage"].push_back(period);
   for (const Json& group : config["miners"]) period["groups"].push_back(group.at("name"));
   config["faults"]["partitions"].push_back(period);
-  expect_alike(law_case.runner.run("partition", config), law_case.runner.run("window", with_window));
+  expect_alike(law_case.runner.run("partition", config), law_case.runner.run("outage", with_outage));
+  config["network"]["tcp"] = false;
+  with_window["network"]["tcp"] = false;
+  expect_alike(law_case.runner.run("fluids", config), law_case.runner.run("window", with_window));
 }
 
 }  // namespace
@@ -341,7 +356,7 @@ std::span<const Law> laws() {
       Law{"a slower world takes longer", slower_world_takes_longer},
       Law{"a miner below the minimum stake gets nothing", miner_below_the_minimum_gets_nothing},
       Law{"a miner that is out gets no more", miner_that_is_out_gets_no_more},
-      Law{"a partition is like a window that loses all messages", all_cuts_are_alike},
+      Law{"a partition is like an outage of the hub, or a window that loses all messages", all_cuts_are_alike},
       Law{"chunks without stealing change only times and messages", chunks_change_only_times},
       Law{"splitting a stake changes neither its pay nor its weight", splitting_a_stake_changes_nothing},
       Law{"a config that is called exact has one time under twelve seeds", exact_config_has_one_time},
