@@ -37,7 +37,7 @@ class Asynchronous(unittest.TestCase):
 
     def test_rejected_work_is_not_useful(self):
         miners = [{"count": 3}, {"count": 1, "behavior": "free_rider"}]
-        summary = run(miners, 100, verification={"type": "audit", "probability": 1}).summary
+        summary = run(miners, 100, verification={"type": "audit", "probability": 1}, coordinator_speed=1e30).summary
         self.assertGreater(summary["outcomes"]["rejected"], 50)
         self.assertEqual(summary["useful_shards"], summary["outcomes"]["counted"])
 

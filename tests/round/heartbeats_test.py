@@ -327,9 +327,11 @@ class ReturningCheckers(unittest.TestCase):
 
 class PlainRounds(unittest.TestCase):
     def test_the_same_miners_are_asked_again_if_nobody_has_answered(self):
+        fields = {"faults": {"hub_outage": [{"from": 1, "until": 3}]}}
+        fields["network"] = {"link": {"latency": 1e-6}, "tcp": False}  # TCP would only delay the replies.
         for is_whole in (False, True):
             rules = {"deadline": 4, "reassign": 1, "whole_retries": is_whole}
-            summary = run([WHALE, {"count": 3}], rules, 26, faults={"hub_outage": [{"from": 1, "until": 3}]}).summary
+            summary = run([WHALE, {"count": 3}], rules, 26, **fields).summary
             self.assertEqual((summary["lost_share"], round(summary["round_s"], 3)), (0, 6))
 
 

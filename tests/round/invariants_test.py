@@ -83,6 +83,7 @@ class Invariants(unittest.TestCase):
         down_s, compute_s, up_s = stages_s = [draw.randint(2, 20) / 10 for _ in range(3)]
         link_bps, hub_bps = draw.choice([(8e6, 1e9), (1e9, count * 8e6)])
         shape = draw.choice([{}, {"type": "regions", "latency": 0, "regions": [{"name": "all", "share": 1}]}])
+        shape["tcp"] = False
         one_s = 2 * latency_s + sum(stages_s)
         sizes = {"shard_size": round(down_s * 1e6), "result_size": round(up_s * 1e6)}
         result = run(

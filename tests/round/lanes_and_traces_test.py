@@ -152,7 +152,7 @@ class Traces(unittest.TestCase):
                 self.expect_nesting(Pictures(file, flags))
 
     def test_overlapping_chunks_have_all_their_computing(self) -> None:
-        for dispatch, workers in (({"prefetch": 2}, 1), (PER_CORE | {"prefetch": 1}, 4)):
+        for dispatch, workers in (({"prefetch": 2, "per_core": False}, 1), (PER_CORE | {"prefetch": 1}, 4)):
             run = Pictures(
                 task=shards(90, shard_time={"type": "lognormal", "median": "5 s", "sigma": 0.5}, shard_size="5 MB"),
                 miners=[{"count": 2, "cores": 4}, {"name": "spot", "cores": 4}],

@@ -20,6 +20,7 @@ from whole_run import WholeRun
 PROGRAM = sys.argv.pop(1)
 TOKEN, TIMEOUT_S = 10**9, 5
 FORGER = {"name": "x", "as_leader": {"forges": "sign_flip"}}
+FLUIDS = {"tcp": False}
 LEARNING = {"type": "learning", "placement": "iid", "data": {"type": "make_classification", "n_samples": 80}}
 
 
@@ -229,8 +230,15 @@ class Pauses(unittest.TestCase):
 
     def test_a_short_partition_loses_updates_and_blames_no_miner(self) -> None:
         rules = {"protocol": {"deadline": 3}, "incentives": {"slashing": {"downtime": 0.5}}}
-        result = run({}, rounds=1, faults=outage(0.5, 2, "partition"), **rules).summary
+        result = run({}, rounds=1, faults=outage(0.5, 2, "partition"), network=FLUIDS, **rules).summary
         self.assertEqual((result["outcomes"]["lost"], result["ledger"]["slashed"]), (5, 0))
+
+    def test_with_tcp_a_short_partition_only_delays_updates(self) -> None:
+        rules = {"rounds": 1, "protocol": {"deadline": 3}}
+        plain, cut = (run({}, faults=faults, **rules).summary for faults in ({}, outage(0.5, 2, "partition")))
+        self.assertEqual((cut["lost_share"], cut["quorum"]["committed"]), (0, 1))
+        # The updates would have left after 1.02 s.
+        self.assertAlmostEqual(cut["virtual_time_s"] - plain["virtual_time_s"], 2 - 1.02, delta=0.001)
 
 
 class OwnLinks(unittest.TestCase):
@@ -242,11 +250,11 @@ class OwnLinks(unittest.TestCase):
         borders = {"type": "regions", "regions": [{"name": "all", "share": 1, "uplink": 1e9}]}
         for network, changes in (
             ({}, {}),
-            ({"tcp": {}}, {}),
+            (FLUIDS, {}),
             (borders, {}),
             ({"type": "graph", "nodes": [{"name": "all"}]}, {}),
             ({}, {"protocol": {"dispatch": {}}}),
-            ({}, {"exchange": {"type": "tree", "aggregators": 2}}),
+            ({}, {"exchange": {"type": "tree", "aggregators": 2, "bandwidth": "10 Gbit/s"}}),
         ):
             same = {"rounds": 4, "task": updates_of(1e6), "validators": [{"bandwidth": bps} for bps in links_bps]}
             same |= changes
@@ -264,7 +272,8 @@ class EarlyVotes(unittest.TestCase):
     def test_a_slow_minority_delays_nothing(self) -> None:
         validators = [{"count": 3}, {"bandwidth": 1e5}]
         for check in (0, 1):
-            early = run({"check": check, "vote_after": "quorum"}, rounds=3, validators=validators, task=updates_of(1e6))
+            leader = {"check": check, "vote_after": "quorum"}
+            early = run(leader, rounds=3, validators=validators, task=updates_of(1e6), network=FLUIDS)
             # The aggregate and the five updates of a check take 0.08 s each, and the votes 0.12 s.
             expected_s = 0.02 + (1 + 5 * check) * 0.08 + 0.12
             for latency_s in early.column("rounds", "commit_latency_s"):
@@ -273,13 +282,15 @@ class EarlyVotes(unittest.TestCase):
 
     def test_a_slow_validator_fetches_the_state_before_it_leads(self) -> None:
         validators = [{"count": 3}, {"bandwidth": 8e5}]
-        early = run({"check": 0, "vote_after": "quorum"}, rounds=4, validators=validators, task=updates_of(1e6))
+        leader = {"check": 0, "vote_after": "quorum"}
+        early = run(leader, rounds=4, validators=validators, task=updates_of(1e6), network=FLUIDS)
         third_s, fourth_s = early.column("rounds", "duration_s")[2:]
         self.assertAlmostEqual(fourth_s - third_s, 10.02, delta=0.05)
 
     def test_an_unfinished_check_leaves_the_aggregate(self) -> None:
         validators = [{"count": 3}, {"evaluation_time": 100}]
-        early = run({"vote_after": "quorum"}, rounds=3, validators=validators).summary["quorum"]["leaders"]
+        result = run({"vote_after": "quorum"}, rounds=3, validators=validators, network=FLUIDS)
+        early = result.summary["quorum"]["leaders"]
         self.assertEqual((early["checks"], early["extra_bytes"]), (3 * 2, 3 * 3 * 6000))
 
     def test_a_silent_validator_makes_no_quorum(self) -> None:
@@ -314,7 +325,7 @@ class Transfers(unittest.TestCase):
     def test_aggregate_and_checks_take_the_time_of_their_bytes(self) -> None:
         bits, link, latency_s = 8e6, 1e6, 0.03  # Each transfer is longer than both timeouts.
         for hub in (2e6, 1e9):
-            network = {"link": {"bandwidth": link, "latency": latency_s}, "hub": {"bandwidth": hub}}
+            network = FLUIDS | {"link": {"bandwidth": link, "latency": latency_s}, "hub": {"bandwidth": hub}}
             task = {"type": "synthetic", "shards": 5, "result_size": bits / 8}
             validators = [{"count": 4, "evaluation_time": 2, "evaluation_cost": TOKEN}]
             runs = [run(None, rounds=1, network=network, task=task)]

@@ -8,6 +8,8 @@ import unittest
 from whole_run import WholeRun
 
 PROGRAM = sys.argv.pop(1)
+LINK = {"latency": 1e-6, "bandwidth": 1e8}
+FLUIDS = {"link": LINK, "tcp": False}
 
 
 def rules(deadline_s=60, reassign=4, **dispatch):
@@ -25,8 +27,9 @@ def crash_loop(up_s=3):
 def run(counts, tasks, protocol, faults, cores=1, result_size=0, **fields):
     """`tasks` has the number of shards, and the seconds of each. Messages have nearly no latency."""
     task = {"type": "synthetic", "shards": tasks[0], "shard_time": tasks[1], "shard_size": 0, "result_size": result_size}
+    task["reference_speed"] = "1 Gflop/s"
     miners = [{"name": name, "count": count, "cores": cores} for name, count in counts.items()]
-    config = {"seed": 1, "rounds": 1, "task": task, "miners": miners, "network": {"link": {"latency": 1e-6, "bandwidth": 1e8}}}
+    config = {"seed": 1, "rounds": 1, "task": task, "miners": miners, "network": {"link": LINK}}
     return WholeRun(PROGRAM, config | {"protocol": protocol, "faults": faults} | fields, ["--history"])
 
 
@@ -49,7 +52,7 @@ class Returns(unittest.TestCase):
         faults = {"partitions": windows("site", (105, 700)), "churn": windows("away", (5, 3600))}
         self.assertEqual(time_and_loss(run({"site": 10, "away": 1}, (1000, 10), rules(), faults)), (1600, 0))
         # After the timeout at 160 s, six probes take a deadline each, and the next ones two and four deadlines.
-        probed = run({"site": 10, "away": 1}, (1000, 10), rules(heartbeat=False, probe=True), faults)
+        probed = run({"site": 10, "away": 1}, (1000, 10), rules(heartbeat=False, probe=True), faults, network=FLUIDS)
         self.assertEqual(time_and_loss(probed), (160 + 12 * 60 + 900, 0))
 
     def test_an_endless_silence_ends_the_round(self):
@@ -76,7 +79,8 @@ class ShortCuts(unittest.TestCase):
             self.assertEqual(time_and_loss(run({"site": 3}, (3, 3600), rules(reassign=0), cut | {"loss": loss})), (3640, 0))
 
     def test_an_upload_resumes(self):
-        result = run({"site": 1}, (1, 10), rules(reassign=0), {"hub_outage": windows(None, (20, 50), (60, 100))}, result_size=1e9)
+        faults = {"hub_outage": windows(None, (20, 50), (60, 100))}
+        result = run({"site": 1}, (1, 10), rules(reassign=0), faults, result_size=1e9, network=FLUIDS)
         self.assertEqual(waits(result), {"computing": 10, "messages": 80, "hub_outage": 70})
 
     def test_a_result_that_a_backup_overtakes_is_not_lost(self):
@@ -153,7 +157,8 @@ class Causes(unittest.TestCase):
 
     def test_attempts_on_a_cut_path_are_neither_uploads_nor_traffic(self):
         loss = {"retransmit": {"timeout": 50, "backoff": 1, "attempts": 64}}
-        result = run({"site": 10}, (10, 240), {"deadline": 7200}, {"hub_outage": windows(None, (120, 1320)), "loss": loss})
+        faults = {"hub_outage": windows(None, (120, 1320)), "loss": loss}
+        result = run({"site": 10}, (10, 240), {"deadline": 7200}, faults, network=FLUIDS)
         self.assertEqual(waits(result), {"computing": 240, "hub_outage": 1100})
         self.assertNotIn("traffic", " ".join(result.summary.get("warnings", [])))
 

@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""All ways to carry a request give the same round. Usage: posts_test.py PROGRAM"""
+"""All ways to carry a request give the same round. Usage: posts_test.py PROGRAM
+
+This holds exactly only for fluids. Under TCP, a scatter and single messages estimate slow start from different shares
+of the hub's link, and asynchronous mode goes on sending to the validators that a quorum has left behind."""
 
 import random
 import sys
@@ -22,7 +25,7 @@ def random_network(draw):
     if draw.random() < 0.5:
         faults["loss"] = {"rate": 0.1}
     task = {"type": "synthetic", "shards": 20, "shard_work": "1 Gflop", "shard_size": "1 MB", "result_size": "2 MB"}
-    network = {"hub": {"bandwidth": draw.choice(["100 Mbit/s", "10 Gbit/s"])}}
+    network = {"hub": {"bandwidth": draw.choice(["100 Mbit/s", "10 Gbit/s"])}, "tcp": False}
     return {"seed": 1, "rounds": 3, "task": task, "miners": miners, "network": network, "faults": faults}, protocol
 
 
@@ -52,7 +55,7 @@ class Posts(unittest.TestCase):
             "miners": [{"count": 4}],
             "validators": [{"count": 100}],
             "consensus": "quorum",
-            "network": {"hub": {"bandwidth": "10 Mbit/s"}},
+            "network": {"hub": {"bandwidth": "10 Mbit/s"}, "tcp": False},
         }
         synchronous = WholeRun(PROGRAM, network)
         asynchronous = WholeRun(PROGRAM, {**network, "protocol": {"mode": "asynchronous", "asynchronous": {"buffer": 4}}})
