@@ -118,13 +118,15 @@ double slow_start_s(const TcpConfig& tcp, double bytes, const TcpPath& path) {
 }
 
 VirtualTime FirstWindows::start(VirtualTime sent, double bytes) {
-  const VirtualTime free = seconds_later(busy_since_, queued_bytes_ / hub_rate_);
-  if (free < sent) {
+  VirtualTime free = seconds_later(busy_since_, queued_bytes_ / hub_rate_);
+  // A message does not wait for those that a paused sender has held back until later.
+  if (free < sent || sent < busy_since_) {
     busy_since_ = sent;
+    free = sent;
     queued_bytes_ = 0;
   }
   queued_bytes_ += std::min(bytes, window_bytes_);
-  return std::max(free, sent);
+  return free;
 }
 
 }  // namespace stakemine::network
