@@ -79,9 +79,9 @@ TEST(TrimmedMean, CutsPartOfARow) {
 
 TEST(TrimmedMean, FractionCutsWholeRowsOrExactWeight) {
   const Weighted input = column({1, 2, 3, 4, 100}, {1, 1, 1, 1, 1});
-  EXPECT_THAT(combine(TrimmedMean({.fraction = 0.3}), input).result, ElementsAre(3));
-  EXPECT_THAT(combine(TrimmedMean({.fraction = 0.1}), input).result, ElementsAre(22));
-  EXPECT_THAT(combine(TrimmedMean({.fraction = 0.1, .rounding = Rounding::none}), input).result,
+  EXPECT_THAT(combine(TrimmedMean({.fraction = 0.3, .rounding = Rounding::floor}), input).result, ElementsAre(3));
+  EXPECT_THAT(combine(TrimmedMean({.fraction = 0.1, .rounding = Rounding::floor}), input).result, ElementsAre(22));
+  EXPECT_THAT(combine(TrimmedMean({.fraction = 0.1}), input).result,
               ElementsAre(DoubleNear((0.5 + 9 + 50) / 4, 1e-14)));
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compares the data structures of the fluid model with simple implementations.
 #include "stakemine/core/random.hpp"
+#include "stakemine/network/fluid_star.hpp"
 
 #include "network/bit_index.hpp"
 #include "network/earliest_time.hpp"
@@ -163,6 +164,22 @@ TEST(KineticTree, AgreesWithALinearSearch) {
       }
     }
   }
+}
+
+TEST(TransferTable, TakesLargeIdsAndEqualOnes) {
+  const std::vector<std::uint64_t> ids{3, 3, (std::uint64_t{1} << 40U) + 3, UINT64_MAX, 0};
+  TransferTable table;
+  for (int pass = 0; pass < 2; ++pass) {  // The second pass reuses the entries.
+    std::vector<TransferTable::Handle> handles;
+    for (const std::uint64_t id : ids) handles.push_back(table.add({.id = id, .bytes = handles.size()}));
+    EXPECT_EQ(table.find(UINT64_MAX), handles[3]);
+    for (std::size_t i = 0; i < ids.size(); ++i) {
+      EXPECT_EQ(table.find(ids[i]), handles[i]);
+      EXPECT_EQ(table[handles[i]].bytes, i);
+      EXPECT_EQ(table.remove(handles[i]), ids[i]);
+    }
+  }
+  EXPECT_DEATH((void)table.find(3), "in transit");
 }
 
 }  // namespace

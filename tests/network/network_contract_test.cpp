@@ -55,14 +55,31 @@ TEST_P(NetworkContract, StepsOfAnyLengthGiveTheSameBits) {
     EXPECT_EQ(run_in_windows(*network(), transfers, parts, [](const Transfer&) { return false; }), expected) << parts;
 }
 
+// With TCP, the hub sends its transfers in the order of their submission, unless they continue a connection.
+std::vector<Transfer> without_queue_at_hub(std::vector<Transfer> transfers) {
+  for (Transfer& transfer : transfers) transfer.continues = transfer.direction == Direction::to_node;
+  return transfers;
+}
+
 TEST_P(NetworkContract, SubmissionsInTheFutureGiveTheSameBits) {
-  const auto transfers = random_transfers(kTransfers, kNodes, 4);
-  const auto expected = run_whole(*network(), transfers);
-  EXPECT_EQ(run_in_windows(*network(), transfers, 2, [](const Transfer& t) { return t.id % 3 == 0; }), expected);
+  const auto queued = random_transfers(kTransfers, kNodes, 4);
+  const auto is_early = [](const Transfer& t) { return t.id % 3 == 0; };
+  const auto is_early_upload = [&](const Transfer& t) { return is_early(t) && t.direction == Direction::to_hub; };
+  EXPECT_EQ(run_in_windows(*network(), queued, 2, is_early_upload), run_whole(*network(), queued));
+  const auto transfers = without_queue_at_hub(queued);
+  EXPECT_EQ(run_in_windows(*network(), transfers, 2, is_early), run_whole(*network(), transfers));
+}
+
+TEST_P(NetworkContract, ATransferOfTheHubDoesNotWaitForALaterOne) {
+  const Transfer early{.id = 0, .start = at(1ms), .sequence = 2, .bytes = 1000, .source = kNodes};
+  const Transfer held{.id = 1, .start = at(1h), .sequence = 1, .bytes = 1000, .source = kNodes};
+  const auto both = network();
+  both->submit({&held, 1});
+  EXPECT_EQ(run_whole(*both, {early}).at(0), run_whole(*network(), {early}).at(0));
 }
 
 TEST_P(NetworkContract, ResultsDoNotDependOnTheOrderOfSubmissions) {
-  auto transfers = random_transfers(kTransfers, kNodes, 5);
+  auto transfers = without_queue_at_hub(random_transfers(kTransfers, kNodes, 5));
   const auto expected = run_whole(*network(), transfers);
   KeyedRandom random(6, Purpose::test);
   shuffle(std::span{transfers}, random);

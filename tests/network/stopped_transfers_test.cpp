@@ -23,11 +23,11 @@ using testing::ElementsAreArray;
 
 // The links are so fast that rounding to whole bytes does not change the times.
 constexpr std::uint64_t kMega = 1'000'000, kHubBytesPerMs = 10'000 * kMega;
-constexpr std::array kModels{R"({"type": "star", "hub": {"bandwidth": 8e13}})",
-                             R"({"type": "regions", "hub": {"region": "a", "bandwidth": 8e13},
+constexpr std::array kModels{R"({"type": "star", "tcp": false, "hub": {"bandwidth": 8e13}})",
+                             R"({"type": "regions", "tcp": false, "hub": {"region": "a", "bandwidth": 8e13},
   "regions": [{"name": "a", "share": 0.5}, {"name": "b", "share": 0.5, "uplink": 2e13, "downlink": 3e13}],
   "latency": [[0, 0.002], [0.002, 0]]})",
-                             R"({"type": "graph", "hub": {"bandwidth": 8e13},
+                             R"({"type": "graph", "tcp": false, "hub": {"bandwidth": 8e13},
   "nodes": [{"name": "a", "share": 0.5}, {"name": "b", "share": 0.5}],
   "links": [{"name": "ab", "from": "a", "to": "b", "bandwidth": 4e13, "latency": 0.002, "sharing": "shared"}]})"};
 

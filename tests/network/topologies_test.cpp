@@ -25,7 +25,9 @@ namespace {
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-std::unique_ptr<NetworkModel> model(std::string_view text) {
+// The expected values are those of plain fluids.
+std::unique_ptr<NetworkModel> model(std::string_view object) {
+  const std::string text = R"({"tcp": false, )" + std::string{object.substr(1)};
   config::Reader reader("test.json", ".");
   config::Choice<NetworkModel> chosen;
   config::Codec<config::Choice<NetworkModel>>::read(chosen, config::parse_json(text, "test.json"), {}, reader);
