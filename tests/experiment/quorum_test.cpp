@@ -117,6 +117,12 @@ TEST(Quorum, EquivocationCostsStake) {
   EXPECT_TRUE(result.summary.money.ledger.conserved());
 }
 
+TEST(Quorum, AnEquivocatorIsDetectedIfItVotesAfterTheQuorum) {
+  const RunResult result = run({.validators = R"([{"count": 4, "stake": 100},
+                                                  {"stake": 100, "behavior": "equivocating", "latency": "50 ms"}])"});
+  EXPECT_EQ(report(result).equivocations, kRounds);
+}
+
 TEST(Quorum, CanBeCombinedWithRatings) {
   const RunResult result = run({.consensus = R"({"type": "yuma", "rounds_per_epoch": 3, "quorum": {"timeout": "1 s"}})",
                                 .incentives = R"({"reward": "consensus"})"});

@@ -38,6 +38,11 @@ std::vector<std::uint8_t> split_into_halves(const ValidatorPopulation& validator
   return half;
 }
 
+void insert_once(std::vector<std::uint32_t>& ascending, std::uint32_t validator) {
+  const auto next = std::ranges::lower_bound(ascending, validator);
+  if (next == ascending.end() || *next != validator) ascending.insert(next, validator);
+}
+
 }  // namespace
 
 CommitAggregate::CommitAggregate(RunParts& parts)
@@ -151,10 +156,16 @@ void CommitAggregate::note_absences(Wait wait, Duration timeout, const engine::R
     wait.node = parts_.population.size() + validator;
     wait.times = votes_.times[validator];
     wait.arrived = responses.arrivals[target];
-    const bool is_silent = validators_.group_of(validator).rater->voting() == consensus::VotingBehavior::silent;
+    const consensus::VotingBehavior voting = validators_.group_of(validator).rater->voting();
+    const bool is_silent = voting == consensus::VotingBehavior::silent;
     // A quorum that came first does not excuse a vote that would have missed the timeout.
     const bool is_too_slow = wait.times.done != kNever && wait.times.done > later(wait.sent, timeout);
-    if (is_silent || is_too_slow || parts_.faults.judge(wait).is_missed) round_vote_.has_failed[validator] = 1;
+    const bool is_missed = is_silent || is_too_slow || parts_.faults.judge(wait).is_missed;
+    if (is_missed) round_vote_.has_failed[validator] = 1;
+    // Contradictory votes are evidence even if they arrive after the quorum.
+    const bool is_overtaken = !is_missed && wait.arrived == kNever && wait.otherwise == WorkOutcome::not_needed;
+    if (is_overtaken && voting == consensus::VotingBehavior::equivocating)
+      insert_once(round_vote_.equivocators, validator);
     if (wait.arrived != kNever && votes_.phase != Phase::propose) round_vote_.has_voted[validator] = 1;
   }
 }
@@ -174,8 +185,7 @@ void CommitAggregate::count_votes(const engine::Responses& responses) {
     if (responses.arrivals[i] != kNever) votes_.arrived[validator_of(i)] = 1;
   for (std::uint32_t v = 0; v < validators_.size(); ++v) {
     const bool differs = votes_.arrived[v] != 0 && votes_.ballots[v][0] != votes_.ballots[v][1];
-    const auto next = std::ranges::lower_bound(round_vote_.equivocators, v);
-    if (differs && (next == round_vote_.equivocators.end() || *next != v)) round_vote_.equivocators.insert(next, v);
+    if (differs) insert_once(round_vote_.equivocators, v);
   }
   for (std::size_t half = 0; half < votes_.tallies.size(); ++half) {
     votes_.tallies[half].emplace(electorate_.stakes);
