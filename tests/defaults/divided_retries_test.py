@@ -120,5 +120,28 @@ class Retries(unittest.TestCase):
                 self.assertEqual(summary["lost_share"], 0)
 
 
+class LargeOutages(unittest.TestCase):
+    def lost(self, task, machine, deadline_s, attempts):
+        """Four of five miners crash, and the last one must repeat their work in several attempts."""
+        config = {
+            "rounds": 1,
+            "task": {"type": "synthetic", **task},
+            "miners": [machine, {"name": "gone", "count": 4, **machine}],
+            "faults": {"churn": [{"type": "window", "from": 2, "groups": ["gone"]}]},
+            "protocol": {"deadline": deadline_s, "reassign": attempts},
+        }
+        return WholeRun(PROGRAM, config).summary["lost_share"]
+
+    def test_a_share_leaves_time_for_its_last_wave_of_shards(self):
+        # Eight cores need 40 s for the 320 missing shards.
+        for deadline_s in (20, 25, 27.5, 30, 33, 35, 40):
+            self.assertEqual(self.lost({"shards": 400}, {"cores": 8}, deadline_s, attempts=3), 0, deadline_s)
+
+    def test_a_share_leaves_time_for_all_its_results(self):
+        # Each of the four missing results needs 10 s of work, and 8.4 s on the link.
+        for deadline_s in (19, 25, 30, 35):
+            self.assertEqual(self.lost({"shards": 50, "result_size": 1e8}, {}, deadline_s, attempts=4), 0, deadline_s)
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -13,6 +13,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <numeric>
 #include <utility>
 
 namespace stakemine::protocol {
@@ -96,23 +97,63 @@ std::uint64_t ExtraWork::room_of(MinerIndex miner) const {
   return static_cast<std::uint64_t>(std::min(room, static_cast<double>(parts_.workload.shards())));
 }
 
+double ExtraWork::declared_s(MinerIndex miner, const RetryLoad& load) const {
+  const Workload& workload = parts_.workload;
+  const Population& population = parts_.population;
+  const ShardRange range{.first = 0, .count = load.shards};
+  const std::uint64_t result_bytes = parts_.setup.protocol.accumulate ? kReceiptBytes : workload.update_message_bytes();
+  const double transfers_s = population.transmission_s(
+      miner, {.to_node = static_cast<double>(bytes_at_mean_length(workload, range)),
+              .from_node = static_cast<double>(load.results) * static_cast<double>(result_bytes)});
+  const double flops = flops_at_mean_length(workload, miner, range);
+  const double compute_s = population.usual_compute_s({.miner = miner, .flops = flops, .shards = load.shards});
+  return 2 * population.latency_s[miner] + transfers_s + compute_s;
+}
+
 bool ExtraWork::can_repeat_in_time(MinerIndex miner, std::uint64_t shards, std::uint64_t largest_range) const {
   constexpr double kShareOfDeadline = 0.8;  // The rest is a margin for shared links and slowdowns.
   const std::optional<double> deadline_s = parts_.setup.protocol.deadline_s;
   if (!deadline_s) return true;
-  const Workload& workload = parts_.workload;
-  const Population& population = parts_.population;
-  const ShardRange range{.first = 0, .count = shards};
-
   // The miner sends a result for each lost range of which it gets a part.
-  const double results = std::ceil(static_cast<double>(shards) / static_cast<double>(largest_range));
-  const std::uint64_t result_bytes = parts_.setup.protocol.accumulate ? kReceiptBytes : workload.update_message_bytes();
-  const double transfers_s =
-      population.transmission_s(miner, {.to_node = static_cast<double>(bytes_at_mean_length(workload, range)),
-                                        .from_node = results * static_cast<double>(result_bytes)});
-  const double flops = flops_at_mean_length(workload, miner, range);
-  const double compute_s = population.usual_compute_s({.miner = miner, .flops = flops, .shards = shards});
-  return 2 * population.latency_s[miner] + transfers_s + compute_s <= kShareOfDeadline * *deadline_s;
+  const std::uint64_t results = (shards + largest_range - 1) / largest_range;
+  return declared_s(miner, {.shards = shards, .results = results}) <= kShareOfDeadline * *deadline_s;
+}
+
+std::uint64_t ExtraWork::shards_that_fit(MinerIndex miner, const RetryLoad& before, std::uint64_t offered) const {
+  constexpr double kShareOfDeadline = 0.9;  // The rest is a margin for TCP's headers and slow start.
+  const std::optional<double> deadline_s = parts_.setup.protocol.deadline_s;
+  if (!deadline_s) return offered;
+  const auto fits = [&](std::uint64_t shards) {
+    const RetryLoad load{.shards = before.shards + shards, .results = before.results + 1};
+    return declared_s(miner, load) <= kShareOfDeadline * *deadline_s;
+  };
+  // A first result may always be as large as the miner's own. Search the largest size that fits by bisection.
+  std::uint64_t fitting = before.results == 0 ? std::min(offered, allocated_shards(miner)) : 0;
+  std::uint64_t too_many = offered + 1;
+  while (fitting + 1 < too_many) {
+    const std::uint64_t middle = std::midpoint(fitting, too_many);
+    if (fits(middle)) {
+      fitting = middle;
+    } else {
+      too_many = middle;
+    }
+  }
+  return fitting;
+}
+
+void ExtraWork::fill_share(RoundState& round, const RetryShare& share, std::vector<LostWork>& lost) const {
+  const auto& [miner, shards] = share;
+  RetryLoad load;
+  while (load.shards < shards) {
+    ShardRange& range = lost.back().shards;
+    const std::uint64_t offered = std::min(shards - load.shards, range.count);
+    const std::uint64_t taken = shards_that_fit(miner, load, offered);
+    if (taken > 0) add_retry(round, miner, cut_front(range, taken));
+    if (range.count == 0) lost.pop_back();
+    if (taken < offered) return;  // One late reply would lose the whole share.
+    load.shards += taken;
+    ++load.results;
+  }
 }
 
 bool ExtraWork::retry_fits_cap(MinerIndex miner) const {
@@ -203,15 +244,7 @@ std::vector<LostWork> ExtraWork::divide(RoundState& round, std::vector<LostWork>
 
   // Fill each miner's share from the lost ranges, beginning with the last range.
   round.assignments.restart(round.plan.size());
-  for (const auto& [miner, share] : shares) {
-    std::uint64_t left = share;
-    while (left > 0) {
-      const ShardRange piece = cut_front(lost.back().shards, left);
-      add_retry(round, miner, piece);
-      left -= piece.count;
-      if (lost.back().shards.count == 0) lost.pop_back();
-    }
-  }
+  for (const RetryShare& share : shares) fill_share(round, share, lost);
   return lost;
 }
 

@@ -2,8 +2,8 @@
 /// Sizes the work that miners get besides their own shards, in proportion to their own shares: retries, unless they are
 /// whole, and copies for verification under /protocol/pieces.
 ///
-/// A retry sends all lost shards, unless a miner's part would miss the deadline, both by its response to the first
-/// request and by its declared speed and link. What nobody can take waits for the next request, which uses up one of
+/// A retry sends all lost shards, unless a miner's part may miss the deadline, to judge by its declared speed and link,
+/// and by the responses to the first request. What nobody can take waits for the next request, which uses up one of
 /// the attempts that `reassign` allows. The round waits for all retries, even if the config sets a quorum.
 #pragma once
 
@@ -64,6 +64,10 @@ class ExtraWork {
 
  private:
   using RetryShare = std::pair<MinerIndex, std::uint64_t>;  // a miner, and the number of lost shards that it gets
+  struct RetryLoad {
+    std::uint64_t shards = 0;
+    std::uint64_t results = 0;
+  };
   // Returns how many shards of its part a miner may get.
   using ShareLimit = std::function<std::uint64_t(MinerIndex miner, std::uint64_t part)>;
 
@@ -74,6 +78,12 @@ class ExtraWork {
   /// shards that are left.
   std::uint64_t share_retries(std::span<const MinerIndex> ranked, std::uint64_t shards, const ShareLimit& limit,
                               std::vector<RetryShare>& shares) const;
+  /// Gives the miner its share from the last of the lost ranges, as far as it can meet the deadline.
+  void fill_share(RoundState& round, const RetryShare& share, std::vector<LostWork>& lost) const;
+  /// Returns how many of the offered shards the miner can add to its load, as one further result.
+  [[nodiscard]] std::uint64_t shards_that_fit(MinerIndex miner, const RetryLoad& before, std::uint64_t offered) const;
+  /// Returns the time that the load takes at the miner's declared speed, if it has its link to itself.
+  [[nodiscard]] double declared_s(MinerIndex miner, const RetryLoad& load) const;
   /// Whether the miner's declared speed and link suffice to repeat so many shards well within the deadline.
   /// \param largest_range is the number of shards in the largest lost result.
   [[nodiscard]] bool can_repeat_in_time(MinerIndex miner, std::uint64_t shards, std::uint64_t largest_range) const;

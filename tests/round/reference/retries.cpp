@@ -59,11 +59,21 @@ Assignments divide_retries(const Network& network, const std::vector<Helper>& he
   // The miners take their shares from the front of the last range.
   Assignments work;
   for (auto [miner, left] : shares) {
-    while (left > 0) {
+    const auto helper = std::ranges::find(helpers, miner, &Helper::miner);
+    std::uint64_t taken = 0;
+    for (double results = 1; left > 0; ++results) {
       Range& range = lost.back().second;
-      const std::uint64_t count = std::min(left, range.count);
+      const std::uint64_t offered = std::min(left, range.count);
+      // A miner takes no more than it can send back in nine tenths of the deadline, except for its own allocation.
+      const std::uint64_t least = taken == 0 ? helper->allocation : 0;
+      std::uint64_t count = offered;
+      while (count > least &&
+             declared_s(network, *miner, static_cast<double>(taken + count), results) > 0.9 * network.deadline_s)
+        --count;
+      if (count == 0) break;
+      taken += count;
       work[miner].push_back({range.first, count});
-      left -= count;
+      left = count < offered ? 0 : left - count;
       range = {(range.first + count) % network.shard_flops.size(), range.count - count};
       if (range.count == 0) lost.pop_back();
     }
