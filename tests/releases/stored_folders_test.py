@@ -424,6 +424,11 @@ class ReleaseWithPlainRuns(ReleaseWithAllStudies):
         stakemine("report", "killed-refused-sweep")
         self.assertIn("<script", pathlib.Path("killed-refused-sweep/report.html").read_text())
 
+    def test_a_stored_sweep_says_how_it_is_repeated(self):
+        self.assertIn("--set /base=stored-base.json", stakemine("sweep", "sweep/sweep.json", "--out", "today").stderr)
+        stakemine("sweep", "sweep/sweep.json", "--set", "/base=stored-base.json", "--out", "again")
+        self.assert_same_cells(read_rows("sweep/sweep.csv"), read_rows("again/sweep.csv"))
+
     def test_a_changed_config_is_no_failed_repeat(self):
         self.assertNotIn(NOT_REPEATED, stakemine("run", "plain-star/config.json", "--seed", "9", "--out", "9").stderr)
 

@@ -4,6 +4,7 @@
 #include "stakemine/config/json.hpp"
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/input_notes.hpp"
 #include "stakemine/learning/config.hpp"
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/run_directory.hpp"
@@ -44,6 +45,10 @@ constexpr const char* kOwnBase = "config.json";
 
 SweepOptions completed_options(SweepOptions how, const study::SweepConfig& sweep) {
   if (!sweep.base.path.empty()) how.base = experiment::parse_config_file(sweep.base.path);
+  if (experiment::has_old_defaults(sweep.file) && !experiment::has_old_defaults(sweep.base.path))
+    note_input(sweep.file,
+               "an earlier release has stored this sweep, but its base is your own file, and gets today's defaults; "
+               "for the old ones, add --set /base=stored-base.json");
   how.figures = figures_of_study(std::move(how.figures), sweep);
   return how;
 }
