@@ -87,7 +87,8 @@ FEATURES = {
     "trusted coordinator": {"/privacy": {**PRIVATE, "noise_by": "coordinator"}},
     "secure aggregation": {"/privacy": {**PRIVATE, "secure_aggregation": {}}},
     "median": {"/aggregation": "coordinate_median"},
-    "lost messages": {"/protocol/deadline": "1 s", "/faults/loss/rate": 0.1},
+    # The order of two losses decides who leaves a ring, so the built-in task must take no time either.
+    "lost messages": {"/protocol/deadline": "1 s", "/faults/loss/rate": 0.1, "/miners/0/speed": "1 Pflop/s"},
     "free rider": {"/miners/1": {"behavior": {"type": "free_rider", "sends": "last_update"}}},
     "copier": {"/miners/1": {"behavior": "copier"}},
     "sign flip": {"/miners/1": {"behavior": "sign_flip"}},
