@@ -104,6 +104,14 @@ TEST_F(ChangedInCode, ARunEqualsThatOfItsStoredConfig) {
   }
 }
 
+TEST_F(ChangedInCode, AnAssumedWeightingIsStoredIfMinersGetAStake) {
+  Config config = read_config_text(R"({"rounds": 1, "miners": [{"count": 2}, {"count": 2}],
+      "task": {"type": "learning", "data": "make_blobs", "placement": "iid"}})",
+                                   "holders.json");
+  config.miners[0].stake = 9.0;
+  EXPECT_EQ(simulate(config).parameters, simulate(read_config_text(resolved_text(config), "stored.json")).parameters);
+}
+
 TEST_F(ChangedInCode, NewGroupsGetTheirDefaults) {
   EXPECT_NEAR(run_three([](Config& c) { c.miners.emplace_back().stake = 9.0; }).virtual_time_s, 2700, 1);
   EXPECT_NEAR(run_three([](Config& c) { c.miners.emplace_back().count = 9; }).virtual_time_s, 1500, 1);

@@ -99,7 +99,7 @@ TEST(ExperimentConfig, RobustRulesAssumeHostileWeightUnlessToldOtherwise) {
   EXPECT_EQ(share(R"("bulyan")", 7), 1.0 / 7) << "7 = 4 · 1 + 3 updates tolerate one attacker";
   EXPECT_LT(share(R"("minimum_diameter")", 1000), 0.02) << "the search would take too long";
   const ExperimentConfig krum = read("[{}]", R"(, "aggregation": "krum")");
-  EXPECT_THAT(resolved_text(krum), HasSubstr(R"("byzantine_share": 0.2)"));
+  EXPECT_THAT(resolved_text(krum), testing::Not(HasSubstr("byzantine_share"))) << "it follows the rule";
   EXPECT_EQ(edit_config(krum, {{{"aggregation", "byzantine_weight"}, 1}}).aggregation.hostile().amount, 1)
       << "an assumption does not contradict a later edit";
 }
