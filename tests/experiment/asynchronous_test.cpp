@@ -25,7 +25,7 @@ ExperimentConfig config_of(std::string_view task, std::string_view protocol, std
   return read_config_text(
       fmt::format(R"({{"seed": 6, "rounds": 200, "task": {}, "protocol": {{"mode": "asynchronous", {}}},
     "miners": [{{"count": {}, "stake": 10, "speed": {{"type": "explicit", "values": [1.2e6, 1.13e6, 0.71e6, 0.53e6, 0.31e6, 0.17e6, 0.1e6]}}}}],
-    "network": {{"type": "star", "hub": {{"bandwidth": 1e15}}, "link": {{"latency": "10 ms", "bandwidth": "8 Mbit/s"}}}}{}}})",
+    "network": {{"tcp": false, "hub": {{"bandwidth": 1e15}}, "link": {{"latency": "10 ms", "bandwidth": "8 Mbit/s"}}}}{}}})",
                   task, protocol, kMiners, rest),
       "net.json", STAKEMINE_SOURCE_DIR "/configs");
 }

@@ -26,7 +26,7 @@ using testing::HasSubstr;
 Changes timed() {
   return {"/rounds=3", R"(/task={"type": "timing", "parameters": 25000, "step_time": "1 s"})",
           R"(/miners=[{"name": "a", "count": 3}, {"name": "b", "count": 1}])",
-          R"(/network={"link": {"bandwidth": "8 Mbit/s", "latency": "50 ms"}})",
+          R"(/network={"tcp": false, "link": {"bandwidth": "8 Mbit/s", "latency": "50 ms"}})",
           R"(/exchange/download_compression=[{"type": "cast", "to": "float16"}])"};
 }
 

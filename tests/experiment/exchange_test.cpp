@@ -18,8 +18,13 @@ using testing::HasSubstr;
 
 const std::string kConfigs = STAKEMINE_SOURCE_DIR "/configs/";
 
+// The expected times are those of plain fluids.
+Override without_tcp() {
+  return Override::parse("/network/tcp=false");
+}
+
 TEST(Exchange, HomesThatFetchAllUpdatesFromAStore) {
-  const RunResult result = simulate(read_config(kConfigs + "peers-72b.json"));
+  const RunResult result = simulate(read_config(kConfigs + "peers-72b.json", {without_tcp()}));
   constexpr double kMessage = 1'987'890'692;
   EXPECT_EQ(result.rounds.back()["bytes"], 20 * kMessage + 20 * 19 * kMessage);
   EXPECT_NEAR(result.summary.virtual_time_s, 10 * 1948.993, 0.005);
@@ -28,12 +33,13 @@ TEST(Exchange, HomesThatFetchAllUpdatesFromAStore) {
 
 TEST(Exchange, DataCentresThatComputeWhileAFragmentTravels) {
   const std::string file = kConfigs + "data-centres-32b.json";
-  const RunResult streaming = simulate(read_config(file));
+  const RunResult streaming = simulate(read_config(file, {without_tcp()}));
   EXPECT_NEAR(streaming.summary.virtual_time_s, 3744.866, 0.0005);
   EXPECT_NEAR(streaming.summary.compute_utilisation.value(), 0.99977, 0.000005);
-  const RunResult waiting = simulate(read_config(
-      file,
-      {{{"exchange"}, "all_reduce"}, {{"task", "local_steps"}, std::uint64_t{65}}, {{"rounds"}, std::uint64_t{10}}}));
+  const RunResult waiting = simulate(read_config(file, {without_tcp(),
+                                                        {{"exchange"}, "all_reduce"},
+                                                        {{"task", "local_steps"}, std::uint64_t{65}},
+                                                        {{"rounds"}, std::uint64_t{10}}}));
   EXPECT_NEAR(waiting.summary.compute_utilisation.value(), 0.877, 0.0005);
 }
 
@@ -53,7 +59,7 @@ TEST(Exchange, OverlapHidesTheTimeOfTheExchange) {
           const RunResult result =
               simulate(read_config_text(fmt::format(R"({{"seed": 1, "rounds": 40, "miners": [{{"count": {}}}],
                 "task": {{"type": "timing", "parameters": 1000000, "number_size": "1 B", "step_time": "1 s", "local_steps": {}}},
-                "network": {{"type": "star", "hub": {{"bandwidth": "1000 Gbit/s"}}, "link": {{"bandwidth": "8 Mbit/s", "latency": "10 ms"}}}},
+                "network": {{"tcp": false, "hub": {{"bandwidth": "1000 Gbit/s"}}, "link": {{"bandwidth": "8 Mbit/s", "latency": "10 ms"}}}},
                 "exchange": {{"type": "{}", "overlap": {{"steps": {}, "backward": {}}}}}}})",
                                                     kMiners, steps_each, type, overlap, backward),
                                         "overlap"));

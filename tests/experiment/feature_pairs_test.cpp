@@ -68,10 +68,11 @@ TEST(Pairs, ARingAddsUpNoisyUpdates) {
 
 // Four miners compute for 1 s. Then they make six steps with pieces of 2 Mbit.
 TEST(Pairs, ARingCrossesRegions) {
-  const Changes ring{"/rounds=1", "/exchange=all_reduce", "/miners/0/count=4",
+  const Changes ring{"/rounds=1", "/exchange=all_reduce", "/miners/0/count=4", "/network/tcp=false",
                      R"(/task={"type": "timing", "parameters": 1000000, "number_size": "1 B", "step_time": "1 s",
                                "local_steps": 1})"};
-  const Changes two_regions{R"(/network={"type": "regions", "latency": [[0, 0], [0, 0]],
+  const Changes two_regions{R"(/network={"type": "regions", "latency": [[0, 0], [0, 0]], "tcp": false,
+                                         "link": {"bandwidth": "100 Mbit/s", "latency": "20 ms"},
                                          "regions": [{"name": "a", "share": 0.5}, {"name": "b", "share": 0.5}]})"};
   const auto time_s = [&](const Changes& more) { return run_with(ring + two_regions + more).summary.virtual_time_s; };
   EXPECT_EQ(time_s({}), run_with(ring).summary.virtual_time_s);
@@ -116,7 +117,8 @@ TEST(Pairs, AsynchronousUpdatesAreAuditedOnTheirOwnModel) {
 }
 
 TEST(Pairs, ValidatorsRateWhileAsynchronousMinersGoOn) {
-  const Changes miners = asynchronous(5) + two_attackers(R"("free_rider")");
+  // With TCP, a message to a validator would delay the next one to a miner by some microseconds.
+  const Changes miners = asynchronous(5) + two_attackers(R"("free_rider")") + Changes{"/network/tcp=false"};
   const Changes rated = miners + yuma() +
                         Changes{"/consensus/rounds_per_epoch=4", "/validators/0/evaluation=recomputation",
                                 "/validators/0/evaluation_time=1 s"};

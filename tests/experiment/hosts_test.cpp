@@ -18,7 +18,7 @@ ExperimentConfig config(const std::string& host, std::uint64_t miners = 1) {
       R"({"seed": 3, "rounds": 4, "allocation": "largest_remainder", "runtime": {"threads": 1},
           "task": {"type": "synthetic", "shards_per_miner": 6, "shard_work": "1 Gflop", "shard_size": "1 MB",
                    "result_size": "1 MB"},
-          "network": {"type": "star", "hub": {"bandwidth": "1 Tbit/s"},
+          "network": {"type": "star", "tcp": false, "hub": {"bandwidth": "1 Tbit/s"},
                       "link": {"bandwidth": "8 Mbit/s", "latency": "20ms"}},
           "miners": [{"count": )" +
           std::to_string(miners) + R"(, "speed": "2 Gflop/s", )" + host + "}]}",

@@ -82,7 +82,8 @@ class Joining : public testing::Test {
  protected:
   ExperimentConfig config_on(const std::string& rows, const Changes& changes) {
     const std::string data = fmt::format(
-        R"(/task/data={{"type": "csv", "path": "{}", "label": "ill", "ignore": ["amount"], "split_column": "is_test"}})",
+        R"(/task/data={{"type": "csv", "path": "{}", "label": "ill", "ignore": ["amount"], "split_column": "is_test",
+                        "standardize": false}})",
         std::string{path_.write("rows.csv", rows)});
     return small_network::config_with(Changes{data, R"(/task/placement={"type": "column", "column": "site"})",
                                               "/miners/0/count=3", "/rounds=6", "/task/compare=true"} +

@@ -85,8 +85,11 @@ TEST(OwnWork, HoldsFewResultsAndGivesTheSameState) {
 TEST(OwnWork, ComputesEachShardOnceWithoutFaults) {
   Tally tally, other;
   const std::string round = Spelling{&other}.compute({0, 500}).text;
-  EXPECT_EQ(spelled(tally, R"("task": {})", 100), round + round);
+  EXPECT_EQ(spelled(tally, R"("network": {"tcp": false})", 100), round + round);
   EXPECT_EQ(tally.computed, 1000U);
+  Tally with_tcp;
+  EXPECT_EQ(spelled(with_tcp, R"("task": {})", 100), round + round);
+  EXPECT_EQ(with_tcp.computed, 1002U) << "TCP needs the size of one miner's result before the run";
 }
 
 TEST(OwnWork, WarnsIfARangeHasTwoResults) {

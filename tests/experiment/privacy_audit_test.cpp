@@ -43,7 +43,7 @@ Models run(const Audited& audited) {
         fmt::format(
             R"({{"seed": 1, "rounds": 4, "report": {{"privacy_costs": false}}, "runtime": {{"threads": 1}},
                  "task": {{"type": "learning", "placement": "iid", "training": {},
-                           "data": {{"type": "csv", "path": "{}", "label": "y", "test_share": 0}},
+                           "data": {{"type": "csv", "path": "{}", "label": "y", "test_share": 0, "standardize": false}},
                            "model": {{"type": "linear_regression", "bias": false}}}},
                  "miners": [{{"count": {}}}], "privacy": {}}})",
             audited.training, folder.write("data.csv", rows).string(), audited.miners, audited.privacy),

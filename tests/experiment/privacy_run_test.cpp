@@ -135,7 +135,7 @@ TEST(PrivateRun, ABudgetEndsIt) {
   EXPECT_LE(result.summary.privacy->epsilon, 3);
 }
 
-// With this seed, the last payment raises the weight of a miner that has taken part in many rounds.
+// With a few of these seeds, the last payment raises the weight of a miner that has taken part in many rounds.
 TEST(PrivateRun, ABudgetHoldsWhileStakesChange) {
   ExperimentConfig config = read_clinics(
       {.privacy = R"({"unit": "miner", "clip": 1, "budget": 5, "noise_multiplier": 3, "noise_by": "coordinator"})",
@@ -143,11 +143,12 @@ TEST(PrivateRun, ABudgetHoldsWhileStakesChange) {
        .more = R"(, "incentives": {"compound": true, "reward": "work"})",
        .stake = R"({"type": "lognormal", "median": 1, "sigma": 1})",
        .aggregation = R"({"weighting": "stake"})"});
-  config.seed = 28;
-  config.rounds = 60;
-  const Summary summary = simulate(config).summary;
-  EXPECT_EQ(summary.rounds, 24U);
-  EXPECT_LE(summary.privacy.value().epsilon, 5);
+  config.rounds = 200;
+  for (config.seed = 1; config.seed <= 100; ++config.seed) {
+    const Summary summary = simulate(config).summary;
+    EXPECT_LT(summary.rounds, config.rounds) << "the budget ends the run with the seed " << config.seed;
+    EXPECT_LE(summary.privacy.value().epsilon, 5) << config.seed;
+  }
 }
 
 TEST(PrivateRun, IsAsAccurateAsAnIndependentImplementation) {

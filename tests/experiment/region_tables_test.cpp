@@ -31,7 +31,8 @@ class RegionTables : public testing::Test {
     (void)folder_.write("table.csv", table);
     return read_config_text(fmt::format(R"({{"seed": 1, "rounds": 1, "miners": [{{"count": 3}}], "exchange": "{}",
           "task": {{"type": "timing", "parameters": 250000, "step_time": "1 s"}},
-          "network": {{"type": "regions", "link": {{"bandwidth": "80 Mbit/s", "latency": 0}}, "latency": {}{}{},
+          "network": {{"type": "regions", "tcp": false, "link": {{"bandwidth": "80 Mbit/s", "latency": 0}},
+            "latency": {}{}{},
             "regions": [{{"name": "lisbon", "count": 1}}, {{"name": "oslo", "count": 1}}, {{"name": "lima", "count": 1}}]}}}})",
                                         exchange, latency, bandwidth.empty() ? "" : R"(, "bandwidth": )", bandwidth),
                             "regions.json", folder_.file("").string());

@@ -60,7 +60,7 @@ std::string patients(int copies, double first_age = 0) {
 
 Changes hospitals(const std::filesystem::path& file) {
   return {fmt::format(R"(/task/data={{"type": "csv", "path": "{}", "label": "outcome", "split_column": "is_test",
-                                      "text_columns": ["ward"]}})",
+                                      "text_columns": ["ward"], "standardize": false}})",
                       file.string()),
           R"(/task/placement={"type": "column", "column": "site"})", "/miners/0/count=3"};
 }

@@ -162,13 +162,14 @@ TEST(Validators, RecomputeMergedUpdates) {
     return simulate(
         read_config_text(fmt::format(R"({{"seed": 1, "rounds": 1, "task": {{"type": "learning", "data": "make_blobs"}},
                         "miners": [{{"count": 4}}], "consensus": "yuma", "incentives": {{"reward": "consensus"}},
-                        "validators": [{{"evaluation": "recomputation"}}], "protocol": {}}})",
+                        "validators": [{{"evaluation": "recomputation"}}], "protocol": {},
+                        "network": {{"tcp": false}}}})",
                                      protocol),
                          "config"));
   };
   EXPECT_EQ(run_with("{}").rounds.size(), 1U);
   const std::vector<std::uint64_t> pay = run_with(R"({"replication": {"copies": 4}})").miners.reward;
-  EXPECT_EQ(pay, std::vector<std::uint64_t>(4, 125'000'000));  // Each has computed all rows.
+  EXPECT_EQ(pay, std::vector<std::uint64_t>(4, 125'000'000));  // All copies arrive at the same time.
 }
 
 }  // namespace
