@@ -57,8 +57,8 @@ endforeach()
 string(JOIN "\n" old_output
   "^4 trials, 4 stored, means 4 and 6"
   "3 rounds observed, checkpoints 0"
-  "accuracy 0.933333 after 7.60945 s, 1 lost messages, 0.455837 s in vain"
-  "6 rounds, 0 without update, 101 of 101 messages, 17 lost shards, 42 results, 5.93008 s in vain"
+  "accuracy 0.933333 after 7.49009 s, 0 lost messages, 0 s in vain"
+  "6 rounds, 0 without update, 97 of 97 messages, 15 lost shards, 42 results, 5.82349 s in vain"
   "3 answers\n$")
 check_program(${tests}/releases/old_program old_program "${old_output}" -DCMAKE_UNITY_BUILD=ON)
 

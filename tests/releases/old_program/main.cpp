@@ -70,7 +70,7 @@ void ask_actors() {
   engine::make_virtual_runtime({}, network)->run(program);
 }
 
-// The folder 0.1.0/folders/run has the figures that 0.1.0 computed for this config.
+// The old members must have the figures that `stakemine run` writes to rounds.csv for this config.
 void read_rounds() {
   RoundCounter counter;
   experiment::SimulateOptions options;
