@@ -10,10 +10,8 @@
 
 namespace stakemine::study {
 
-experiment::ExperimentConfig with_overrides(experiment::ExperimentConfig base,
+experiment::ExperimentConfig with_overrides(const experiment::ExperimentConfig& base,
                                             const std::vector<config::Override>& overrides) {
-  // Treat the aggregation's `byzantine_share` as stated by the user, because the resolved text of `base` has it.
-  base.aggregation.share_is_assumed = false;
   return experiment::edit_config(base, overrides);
 }
 

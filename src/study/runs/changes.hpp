@@ -7,7 +7,7 @@
 namespace stakemine::study {
 
 /// The config that `--set` makes of the resolved text of `base`. \throws UserError if it is not legal.
-[[nodiscard]] experiment::ExperimentConfig with_overrides(experiment::ExperimentConfig base,
+[[nodiscard]] experiment::ExperimentConfig with_overrides(const experiment::ExperimentConfig& base,
                                                           const std::vector<config::Override>& overrides);
 
 /// Returns " pointer=value" for each override. Equal changes have equal texts.
