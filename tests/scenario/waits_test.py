@@ -24,7 +24,7 @@ HEADER = (
     "coordinator_s,votes_s,deepest_queue,fetch_s,exchange_s"
 )
 TIMES = [name for name in HEADER.split(",")[:-2] if name.endswith("_s")]  # The last two are parts of upload_s.
-TASK = {"type": "timing", "parameters": 25_000, "step_time": "1 s"}  # Each way takes 20 + 8 ms.
+TASK = {"type": "timing", "parameters": 25_000, "step_time": "1 s"}  # Without TCP, each way takes 20 + 8 ms.
 CROWD = {
     "seed": 1,
     "rounds": 2,
@@ -54,7 +54,7 @@ def paused(rounds=5, slow=3, others=2):
         "rounds": rounds,
         "task": TASK,
         "miners": [{"count": 1}, {"name": "odd"}, {"count": others}],
-        "network": {"hub": {"bandwidth": 1e15}},
+        "network": {"hub": {"bandwidth": 1e15}, "tcp": False},
         "faults": outage("pause", 1.056 * (slow - 0.5), 4),
         "report": {"fault_baselines": False},
     }
@@ -164,6 +164,15 @@ class Answers(InFolder):
                     self.assertEqual(words.format(f"miner {miner} (odd)") in printed, other == cause, printed)
                 self.assertLessEqual(set(re.findall(r"miner (\d+)", printed)), {str(miner)}, printed)
 
+    def test_a_distant_miner_is_named_if_tcp_multiplies_its_latency(self):
+        for name, parameters, tcp in [("slow start", 25_000, {}), ("window", 25_000_000, {"slow_start": False})]:
+            with self.subTest(name):
+                miners = [{"count": 9, "latency": "5 ms"}, {"name": "odd", "latency": "500 ms"}]
+                network = {"link": {"bandwidth": "10 Gbit/s"}, "hub": {"bandwidth": "100 Gbit/s"}, "tcp": tcp}
+                task = TASK | {"parameters": parameters}
+                printed = self.start({"seed": 1, "rounds": 3, "task": task, "miners": miners, "network": network})
+                self.assertIn("the slow link of miner 9 (odd)", printed)
+
     def test_none_of_similar_miners_is_blamed(self):
         for case in range(few_or_all(2, 30)):
             printed = self.start(planted(None, random.Random(case))[0])
@@ -195,7 +204,8 @@ class Answers(InFolder):
 
     def test_scale_names_the_wait_of_its_largest_size(self):
         # Each way takes 3.2 s through the hub, of which a transfer alone needs 0.08 s.
-        printed = self.start(CROWD, "--nodes=2,40", "--repetitions=1", "--no-advice", command="scale")
+        fluids = CROWD | {"network": CROWD["network"] | {"tcp": False}}
+        printed = self.start(fluids, "--nodes=2,40", "--repetitions=1", "--no-advice", command="scale")
         self.assertRegex(printed, r" computing 40 7.44 s [\d. %]+ coordinator's link")
         rows = laws.read_rows(self.out / "scale.csv")
         self.assertAlmostEqual(float(rows[1]["wait_shared_link_s"]), 2 * (3.2 - 0.08), 3)
@@ -213,8 +223,10 @@ class Answers(InFolder):
 
 class Files(InFolder):
     def test_a_long_run_has_every_round_also_after_a_kill(self):
-        printed = self.start(paused(rounds=4200, slow=2))  # Only its odd rounds stay in memory.
-        self.assertIn("round 2: 5.06 s (others 1.06 s); waited 4 s for a pause of miner 1", printed)
+        config = paused(rounds=4200, slow=2)  # Only its odd rounds stay in memory.
+        del config["network"]["tcp"]  # The checkpoints must restore its state too.
+        printed = self.start(config)
+        self.assertIn("round 2: 5.21 s (others 1.21 s); waited 4 s for a pause of miner 1", printed)
         rows, waits, page = laws.read_rows(self.out / "waits.csv"), self.stored()["waits"], self.page()["waits"]
         self.assertEqual((",".join(rows[0]), len(rows)), (HEADER, 4200))
         for name in TIMES:

@@ -3,14 +3,17 @@
 
 #include "stakemine/config/distributions.hpp"
 #include "stakemine/experiment/judgement.hpp"
+#include "stakemine/network/tcp.hpp"
 
 #include "experiment/config/leaders.hpp"
+#include "experiment/config/network_defaults.hpp"
 #include "experiment/run/wall_run.hpp"
 
 #include <algorithm>
 #include <cmath>
 #include <functional>
 #include <numeric>
+#include <optional>
 #include <string>
 
 namespace stakemine::experiment {
@@ -32,12 +35,22 @@ bool work_and_speeds_follow_stake(const ExperimentConfig& config) {
       config.miners, [](const MinerGroup& group) { return config::ByStake::options_of(group.speed) != nullptr; });
 }
 
+// Returns the TCP of a miner's connections taken together. A ring does not start slowly in each of its steps.
+std::optional<network::TcpConfig> tcp_of_miners(const ExperimentConfig& config) {
+  std::optional<network::TcpConfig> tcp = tcp_of(config);
+  if (!tcp) return std::nullopt;
+  if (config.exchange.is_direct()) tcp->slow_start = false;
+  if (!config.exchange.is_hub()) return tcp;
+  return network::side_by_side(*tcp, config.network.make()->servers());
+}
+
 class WaitCauses {
  public:
   WaitCauses(const Network& network, const NetworkRun& run, const RunResult& result)
       : network_(network),
         summary_(result.summary),
         miners_(result.miners),
+        tcp_(tcp_of_miners(network.config)),
         participations_(std::max(1.0, result.totals["participants"].sum.value())),
         mean_work_flop_(assigned_flop(run, result.summary) / participations_),
         message_bits_(8 * result.totals["bytes"].sum.value() / std::max(1.0, result.totals["messages"].sum.value())),
@@ -161,16 +174,29 @@ class WaitCauses {
     cause.relative_work = work;
   }
 
+  // Estimates how long a message of the mean size takes after its latency. Under TCP, that grows with the latency too.
+  [[nodiscard]] double sending_s(double latency_s, double bandwidth_bps) const {
+    if (!tcp_) return message_bits_ / bandwidth_bps;
+    const double bytes = message_bits_ / 8;
+    network::TcpPath path{.latency_s = latency_s, .rate_Bps = bandwidth_bps / 8};
+    path.rate_Bps = network::connection_rate_Bps(*tcp_, path);
+    const double start_s = tcp_->slow_start ? network::slow_start_s(*tcp_, bytes, path) : 0;
+    return bytes / path.rate_Bps + start_s;
+  }
+
   void judge_messages(const Miner& miner, WaitCause& cause) const {
     const auto& latency_s = miners_.path_latency_s.empty() ? miners_.latency_s : miners_.path_latency_s;
     const auto& upload_bps = miners_.upload_bps.empty() ? miners_.bandwidth_bps : miners_.upload_bps;
     const auto round_trip_s = [&](std::size_t index) {
-      return 2 * latency_s[index] + message_bits_ / miners_.bandwidth_bps[index] + message_bits_ / upload_bps[index];
+      return 2 * latency_s[index] + sending_s(latency_s[index], miners_.bandwidth_bps[index]) +
+             sending_s(latency_s[index], upload_bps[index]);
     };
     const double waited_s = miner.time_s / miner.rounds;
     const double miner_s = round_trip_s(miner.key), mean_s = mean_of_miners(round_trip_s);
     const bool is_ring = network_.config.exchange.is_direct();  // Each of its steps waits for the slowest link.
-    const double on_mean_link_s = is_ring ? waited_s * mean_s / miner_s : waited_s - miner_s + mean_s;
+    // The estimate is too long if TCP has kept a part of its window. Then only its ratio to the mean counts.
+    const bool uses_ratio = is_ring || (tcp_ && miner_s > waited_s);
+    const double on_mean_link_s = uses_ratio ? waited_s * mean_s / miner_s : waited_s - miner_s + mean_s;
     const bool is_slow =
         network_.config.runtime.clock == Clock::simulated && waited_s >= kUnusualMiner * on_mean_link_s;
     if (is_slow) cause.name = "slow_link";
@@ -180,6 +206,7 @@ class WaitCauses {
   const Network& network_;
   const Summary& summary_;
   const MinerTable& miners_;
+  std::optional<network::TcpConfig> tcp_;
   double participations_;  // the miners with work, summed over the rounds
   double mean_work_flop_, message_bits_;
   bool has_rounding_, speeds_follow_stake_;
