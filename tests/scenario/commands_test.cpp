@@ -180,6 +180,29 @@ TEST(Explain, DistinguishesGivenAndDefaultValues) {
   EXPECT_THAT(outcome.out, HasSubstr("/network/link/latency/type = \"lognormal\"\n"));
 }
 
+TEST(Explain, ShowsTheDefaultsThatFollowOtherKeys) {
+  const ScratchFolder folder;
+  (void)folder.write("rows.csv", "x,y\n1,0\n2,1\n3,0\n4,1\n");
+  const std::vector<std::pair<std::string, std::vector<std::string>>> cases{
+      {R"("task": "synthetic", "protocol": {"verification": "majority", "dispatch": {}})",
+       {"/miners/0/stake = 1", R"(/network/link/bandwidth = "100 Mbit/s")", R"(/network/link/latency = "20 ms")",
+        R"(/protocol/verification/checkers = "identity")", "/protocol/dispatch/per_core = true"}},
+      {R"("task": "synthetic", "protocol": {"verification": "audit", "deadline": 9},
+          "faults": {"churn": [{"from": 1, "effect": "leave"}]})",
+       {R"(/protocol/coordinator_speed = "2 Gflop/s")", "/protocol/notice_leave = true"}},
+      {R"("task": "synthetic", "exchange": "tree", "network": {"hub": {"bandwidth": 3e9}, "link": {"latency": 0.007}})",
+       {R"(/exchange/bandwidth = "3 Gbit/s")", R"(/exchange/latency = "7 ms")", R"(/network/tcp/max_window = "3 MB")"}},
+      {R"("task": {"type": "learning", "data": {"type": "csv", "path": "rows.csv", "label": "y"}},
+          "aggregation": "trimmed_mean", "protocol": {"mode": "asynchronous"})",
+       {"/task/data/standardize = true", "/protocol/asynchronous/buffer = 10", "/aggregation/byzantine_share = 0.2"}}};
+  for (const auto& [keys, lines] : cases) {
+    const std::string config = R"({"rounds": 1, "miners": [{"count": 12, "cores": 2}], )" + keys + "}";
+    const Outcome outcome = run_program({"explain", folder.write("net.json", config)});
+    ASSERT_EQ(outcome.status, 0) << outcome.err;
+    for (const std::string& line : lines) EXPECT_THAT(outcome.out, HasSubstr(line + "  (default)\n"));
+  }
+}
+
 TEST(Schema, ReferenceExplainsASharedKeyOnce) {
   const std::string page = run_program({"schema", "--markdown"}).out;
   EXPECT_THAT(page, HasSubstr("| `checkers` |"));

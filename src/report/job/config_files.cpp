@@ -1,20 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/report/config_files.hpp"
 
+#include "stakemine/config/changes.hpp"
 #include "stakemine/config/json.hpp"
 #include "stakemine/experiment/config_warnings.hpp"
 #include "stakemine/experiment/memory.hpp"
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/game/play.hpp"
+#include "stakemine/learning/config.hpp"
 #include "stakemine/report/metrics.hpp"
 #include "stakemine/stress/config.hpp"
 #include "stakemine/study/sweep.hpp"
 
 #include "experiment/config/changed_in_code.hpp"
+#include "experiment/config/defaults.hpp"
+#include "experiment/config/network_defaults.hpp"
 #include "experiment/config/old_formats.hpp"
+#include "experiment/config/protocol_defaults.hpp"
+#include "learning/data/default_scaling.hpp"
 #include "report/answer/goal.hpp"
 #include "report/job/work_metric_names.hpp"
 #include "report/store/implied_defaults.hpp"
+
+#include <memory>
+#include <utility>
 
 #include <fmt/core.h>
 
@@ -82,6 +91,46 @@ void validate_network(const ConfigInput& input, const std::function<void(const s
                     kMaxBuiltGroups));
 }
 
+// Writes the speed of audits and the link of aggregators into the config, if it needs them and leaves them out.
+void state_assumed_hardware(experiment::ExperimentConfig& config) {
+  const auto* const written_tree = config.exchange.pattern.options_as<network::TreeOptions>();
+  const bool lacks_link = written_tree != nullptr && !(written_tree->bandwidth_bps && written_tree->latency_s);
+  const bool lacks_speed = !config.protocol.coordinator_speed_flops && experiment::has_timed_audits(config);
+  if (!lacks_link && !lacks_speed) return;
+  const experiment::AssumedHardware assumed = experiment::assumed_hardware(config);
+  if (lacks_speed) config.protocol.coordinator_speed_flops = assumed.audit_speed_flops;
+  if (!lacks_link) return;
+  auto tree = std::make_shared<network::TreeOptions>(*written_tree);
+  tree->bandwidth_bps = experiment::aggregator_bandwidth_bps(config);
+  if (!tree->latency_s) tree->latency_s = assumed.aggregator_latency_s;
+  config.exchange.pattern = config.exchange.pattern.with_options(std::move(tree));
+}
+
+// The values of a network, including the defaults that follow other keys. A stored config leaves those out.
+config::Value values_as_run(experiment::ExperimentConfig network) {
+  state_assumed_hardware(network);
+  if (experiment::miners_can_leave(network)) network.protocol.notice_leave = experiment::notices_leave(network);
+  network.protocol = experiment::protocol_with_defaults(network);
+  network.aggregation.share_is_assumed = false;
+  experiment::state_network_defaults(network);
+  config::ValueBuilder builder;
+  experiment::write_config(network, builder);
+  config::Value values = builder.take();
+
+  const auto state = [&](const char* pointer, config::Value value) {
+    config::apply_override(values, {config::pointer_tokens(pointer), std::move(value)});
+  };
+  const auto* const task = network.task.options_as<learning::LearningTaskConfig>();
+  // The model of "start_from" brings its own scaling.
+  if (task != nullptr && !task->start_from && learning::is_standardized_by_default(task->data))
+    state("/task/data/standardize", true);
+  const protocol::ProtocolConfig& rules = network.protocol;
+  if (const auto rule = rules.verification ? rules.verification.make() : nullptr; rule && rule->has_default_checkers())
+    state("/protocol/verification/checkers",
+          rules.checkers_of(*rule) == protocol::Checkers::stake ? "stake" : "identity");
+  return with_implied_defaults(std::move(values));
+}
+
 // The values of a config, including defaults.
 config::Value resolved_values(const ConfigInput& input, ConfigKind kind) {
   config::ValueBuilder builder;
@@ -93,8 +142,7 @@ config::Value resolved_values(const ConfigInput& input, ConfigKind kind) {
   } else if (kind == ConfigKind::stress) {
     stress::write_stress_config(stress::read_stress_config(input.file, input.overrides), builder);
   } else {
-    experiment::write_config(input.read_network(), builder);
-    return with_implied_defaults(builder.take());
+    return values_as_run(input.read_network());
   }
   return builder.take();
 }
