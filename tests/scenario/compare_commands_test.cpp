@@ -68,7 +68,7 @@ TEST_F(Compare, ReportComparesSeveralRuns) {
   EXPECT_EQ(outcome.out, page + "\n");
   const std::string text = read_file(page);
   for (const char* part :
-       {R"("name":"aggregation trimmed_mean, rounding floor")", R"("name":"aggregation mean")",
+       {R"("name":"aggregation trimmed_mean, rounding none")", R"("name":"aggregation mean")",
         R"("link":"a/report.html")",
         R"("pointer":"/aggregation/type","values":["\"trimmed_mean\"","\"mean\""])"})
     EXPECT_NE(text.find(part), std::string::npos) << part;
@@ -88,6 +88,16 @@ TEST_F(Compare, DiffFindsNothingInEqualRuns) {
   EXPECT_THAT(outcome.out, HasSubstr("/runtime/threads  1  2  (changes no result)"));
   EXPECT_THAT(outcome.out, HasSubstr("equal: "));
   EXPECT_EQ(run_program({"diff", a, a}).status, 0);
+}
+
+// Miners that hold the data count by their rows, unless the config gives them a stake.
+TEST_F(Compare, DiffShowsTheWeightingThatAWrittenStakeBrings) {
+  const std::string config = folder_.write("net.json", R"({"rounds": 1, "miners": [{"count": 4}],
+      "task": {"type": "learning", "data": "make_blobs", "placement": "iid"}})");
+  const std::string a = (folder_ / "a").string(), b = (folder_ / "b").string();
+  ASSERT_EQ(run_program({"run", config, "--out", a}).status, 0);
+  ASSERT_EQ(run_program({"run", config, "--out", b, "--set", "/miners/0/stake=1"}).status, 0);
+  EXPECT_THAT(run_program({"diff", a, b}).out, HasSubstr(R"(/aggregation/weighting  "samples"  "stake")"));
 }
 
 TEST_F(Compare, DiffShowsConfigRoundEventAndMetrics) {

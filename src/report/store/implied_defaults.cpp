@@ -87,8 +87,13 @@ std::vector<ConfigDifference> network_differences(const std::vector<const config
     pointers.push_back(&whole.emplace_back(with_implied_defaults(*stored_config)));
   // A field that no config has differs only as a result of another difference, such as that of the mode.
   const std::vector<ConfigDifference> stored = config_differences(configs);
+  // The weighting is listed if it follows from a written stake, because that stake may equal the default.
+  const auto states_stakes = [](const config::Value* config) { return has_stakes(*config); };
+  const bool some_lack_stakes = !std::ranges::all_of(configs, states_stakes);
+  const bool lists_weighting = some_lack_stakes && std::ranges::any_of(configs, states_stakes);
   std::vector<ConfigDifference> differences = config_differences(pointers);
   std::erase_if(differences, [&](const ConfigDifference& difference) {
+    if (lists_weighting && difference.pointer == "/aggregation/weighting") return false;
     return std::ranges::count(stored, difference.pointer, &ConfigDifference::pointer) == 0;
   });
   // An unwritten link is an empty object. The fields that another config has in it are listed anyway.
