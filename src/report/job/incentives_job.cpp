@@ -183,7 +183,6 @@ IncentivesJobResult IncentivesJob::run(std::stop_token stop) try {
     write_incentives_files(session.directory(), report_before_first_run(config_), resolved, session.manifest());
 
   IncentivesFindings findings{options_};
-  findings.fixed(experiment::fixed_values(config_));
   std::string part;
   play.journal = &session.journal();
   play.found = [&](const game::Report& report) { findings.found(report); };
@@ -199,6 +198,7 @@ IncentivesJobResult IncentivesJob::run(std::stop_token stop) try {
   };
   const game::Report& report = result.report.emplace(game::play(config_, play));
   findings.finish(report);
+  findings.fixed(experiment::fixed_values(config_));
   session.end_work(play.stop);
 
   write_incentives_advice(session.directory(), report, config_, session.manifest());
