@@ -226,7 +226,8 @@ ScaleReport scale_report(const std::string& miners, std::size_t missing_runs = 0
   const study::ScaleStudy study{
       experiment::read_config_text(
           R"({"seed": 1, "rounds": 1, "allocation": "largest_remainder", "miners": )" + miners +
-              R"(, "task": {"type": "synthetic", "shards_per_miner": 1, "shard_work": "1 Gflop"}})",
+              R"(, "network": {"tcp": false},
+              "task": {"type": "synthetic", "shards_per_miner": 1, "shard_work": "1 Gflop", "shard_size": "250 kB"}})",
           "net.json"),
       {.nodes = {10}, .threads = {1}, .repetitions = 1}};
   study::Journal journal = study::Journal::in_memory();

@@ -29,7 +29,7 @@ std::string printed_run(const std::string& keys) {
 
 TEST(SimulatedAnswer, NamesWhatRoundsWaitFor) {
   const auto answer = [](const std::string& rest) {
-    const std::string config = R"({"seed": 1, "rounds": 2, "allocation": "largest_remainder",
+    const std::string config = R"({"seed": 1, "rounds": 2, "allocation": "largest_remainder", "network": {"tcp": false},
         "task": {"type": "synthetic", "shards": 10, "shard_work": "100 Gflop"}, "miners": )";
     return printed(experiment::simulate(experiment::read_config_text(config + rest + "}", "net.json"), {}));
   };
@@ -84,10 +84,11 @@ TEST(SimulatedAnswer, SaysWhatAnAsynchronousRoundIs) {
 }
 
 TEST(SimulatedAnswer, EstimatesNoLossOfMoreTimeThanTheRunTook) {
+  // If the large miner computes nothing, the rounds wait only for its download.
   const auto summary = [](const std::string& behavior) {
-    return closing_summary(
-        short_run(R"("task": "synthetic", "miners": [{"count": 9}, {"stake": 21, "behavior": ")" + behavior + R"("}])"),
-        {});
+    const std::string keys = R"("task": {"type": "synthetic", "shard_size": "250 kB"}, "network": {"tcp": false},
+        "miners": [{"count": 9}, {"stake": 21, "behavior": ")";
+    return closing_summary(short_run(keys + behavior + R"("}])"), {});
   };
   EXPECT_THAT(summary("honest"), HasSubstr("mismatch"));
   EXPECT_THAT(summary("free_rider"), testing::Not(HasSubstr("mismatch")));

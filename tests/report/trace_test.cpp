@@ -20,7 +20,8 @@ namespace {
 using nlohmann::json;
 
 constexpr const char* kPlain =
-    R"({"seed": 4, "rounds": 3, "task": {"type": "synthetic", "shards": 12, "shard_work": "1 Mflop"},
+    R"({"seed": 4, "rounds": 3,
+  "task": {"type": "synthetic", "shards": 12, "shard_work": "1 Mflop", "shard_size": "250 kB"},
   "miners": [{"name": "fast", "count": 3, "speed": "2 Gflop/s"}, {"name": "slow", "count": 2, "speed": "1 Gflop/s"}],
   "network": {"type": "star", "hub": {"bandwidth": "1 Gbit/s"}, "link": {"latency": "10 ms", "bandwidth": "100 Mbit/s"}}})";
 
@@ -193,7 +194,7 @@ TEST(Trace, StatesWhatItLeavesOut) {
 
 TEST(Trace, HasTheSlowestRoundBeyondItsLimit) {
   constexpr const char* kLatePause = R"({"seed": 1, "rounds": 30, "miners": [{"count": 2}, {"name": "odd"}],
-    "task": {"type": "timing", "parameters": 25000, "step_time": "1 s"},
+    "task": {"type": "timing", "parameters": 25000, "step_time": "1 s"}, "network": {"tcp": false},
     "faults": {"churn": [{"type": "window", "from": 21.5, "until": 25.5, "groups": ["odd"], "effect": "pause"}]}})";
   const Traced run = traced(kLatePause, {.events = 100});
   EXPECT_TRUE(run.left_out.ends_with("the slowest, round 21")) << run.left_out;

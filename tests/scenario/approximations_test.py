@@ -1,13 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """Where a rounding or a simplification would mislead, a run is exact or warns."""
 
-import json
 import re
-import subprocess
 import unittest
 from pathlib import Path
 
-from table_files import PROGRAM, TIMING, InFolder, column_of
+from table_files import TIMING, InFolder, column_of
 
 LEARNING = {"type": "learning", "data": "make_classification", "placement": "iid"}
 PAID = {"reward": "consensus"}

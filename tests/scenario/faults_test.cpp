@@ -47,6 +47,14 @@ RunResult run(const std::string& text, const SimulateOptions& options = {}, unsi
 
 using stress::DeliveryRecord;
 
+// The record sees only events of the engine. If goodbyes end assignments, their messages are no such events.
+RunResult run_with_witness(const std::string& text, DeliveryRecord& witness) {
+  ExperimentConfig config = read_config_text(text, "test.json");
+  config.runtime.threads = 1;
+  config.protocol.notice_leave = false;
+  return simulate(config, {.stop = {}, .events = &witness});
+}
+
 // The differences between the results of the run and the delivered messages. An assignment of faulty() has 1 kB per
 // shard.
 std::vector<std::string> complaints_about(const RunResult& result, const DeliveryRecord& witness) {
@@ -66,7 +74,7 @@ TEST(Faults, EveryShardIsCountedOnceOrReportedLostWhateverHappens) {
   std::uint64_t lost = 0, reassigned = 0, late = 0, whole = 0, faults = 0;
   for (std::uint64_t seed = 1; seed <= test::few_or_all(400U, 2000U); ++seed) {
     DeliveryRecord witness{1000};
-    const RunResult result = run(faulty(seed, kProtocols[seed % kProtocols.size()]), {.stop = {}, .events = &witness});
+    const RunResult result = run_with_witness(faulty(seed, kProtocols[seed % kProtocols.size()]), witness);
     ASSERT_THAT(complaints_about(result, witness), testing::IsEmpty()) << "seed " << seed;
     lost += result.summary.faults->lost_shards;
     reassigned += result.summary.faults->reassigned_shards;
@@ -85,7 +93,7 @@ TEST(Faults, EveryShardIsCountedOnceOrReportedLostWhateverHappens) {
 // If one value in the results of a correct run is changed, the check must fail.
 TEST(Faults, AnIndependentRecordRevealsFalseResults) {
   DeliveryRecord witness{1000};
-  const RunResult result = run(faulty(1, R"({"deadline": "1 s", "reassign": 2})"), {.stop = {}, .events = &witness});
+  const RunResult result = run_with_witness(faulty(1, R"({"deadline": "1 s", "reassign": 2})"), witness);
   ASSERT_THAT(complaints_about(result, witness), testing::IsEmpty());
   const auto first = *witness.responses.begin();
   const auto after = [&](const std::function<void(RunResult&, DeliveryRecord&)>& change) {
@@ -200,6 +208,7 @@ TEST(Faults, AMajorityOfCopiesRejectsAWrongUpdate) {
 TEST(Faults, ARetransmissionWaitsForItsTimeouts) {
   const auto duration = [](const char* faults) {
     return *run(fmt::format(R"({{"seed": 2, "rounds": 1, "task": {{"type": "synthetic", "shards": 1}},
+                               "network": {{"tcp": false}},
                                "miners": [{{"count": 1}}], "protocol": {{"deadline": "1 h"}}, "faults": {{{}}}}})",
                             faults))
                 .rounds.front()["duration_s"];

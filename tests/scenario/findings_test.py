@@ -32,6 +32,7 @@ HOMES = {
 }
 # The updates of these groups arrive after about 1, 2 and 10 s.
 THREE_SPEEDS = HOMES | {"miners": [{"count": n, "speed": speed} for n, speed in ((10, 1e9), (9, 5e8), (1, 1e8))]}
+THREE_SPEEDS["network"] = {"tcp": False}
 ATTACKED = {
     "seed": 1,
     "rounds": 12,
@@ -402,7 +403,7 @@ class Runs(Commands):
     def test_a_round_that_was_given_up_names_the_missing_hospitals(self):
         rows = [f"{'ABCD'[i % 4]} Hospital,{i % 7},{int(i % 7 > 3)}" for i in range(200)]
         (self.folder / "rows.csv").write_text("\n".join(["site,x,y", *rows]), encoding="utf-8")
-        data = {"type": "csv", "path": "rows.csv", "label": "y"}
+        data = {"type": "csv", "path": "rows.csv", "label": "y", "standardize": False}
         config = {
             "seed": 1,
             "rounds": 1,

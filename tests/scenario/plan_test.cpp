@@ -22,7 +22,8 @@ using Words = std::vector<std::string>;
 constexpr const char* kNetwork = R"({
   "seed": 7, "rounds": 1, "task": {"type": "timing", "parameters": 2500000, "step_time": "2 s"},
   "miners": [{"count": 1000}],
-  "network": {"type": "star", "hub": {"bandwidth": "1 Gbit/s"}, "link": {"bandwidth": "100 Mbit/s", "latency": "20 ms"}}
+  "network": {"type": "star", "hub": {"bandwidth": "1 Gbit/s"}, "link": {"bandwidth": "100 Mbit/s", "latency": "20 ms"},
+              "tcp": false}
 })";
 
 class Plan : public testing::Test {
@@ -143,6 +144,9 @@ TEST_F(Plan, AveragesOverTheSeedsFromThatOfTheConfig) {
 }
 
 TEST_F(Plan, ContinuesAfterAKillWithTheSameResult) {
+  json with_tcp = json::parse(kNetwork);
+  with_tcp["network"].erase("tcp");
+  std::ofstream{path("network.json")} << with_tcp;
   ASSERT_EQ(run_program(command(least_servers({"--threads", "1"}), "whole")).status, 0);
   (void)run_until({"write:21", path("p/trials.journal")}, SIGKILL, command(least_servers()));
   EXPECT_EQ(summary()["outcome"], "unfinished");

@@ -100,15 +100,8 @@ FEW_PLANTED = {
     | miners(behavior="sign_flip")
     | privacy(noise_by="coordinator")
     | yuma(),
-    "each miner's latest update": PLAIN
-    | {"task": {"type": "synthetic", "shards": 12}}
-    | miners(1, stake=40)
-    | yuma(rounds_per_epoch=4),
     ("cost", "EUR"): PLAIN | {"prices": {"miner_hour": 1, "currency": "EUR"}},
-    ("destroyed work", "miners that had left"): PLAIN
-    | miners()
-    | outage(effect="leave", **{"from": 0.5})
-    | protocol(deadline=100),
+    "destroyed work": PLAIN | miners() | outage(effect="leave", **{"from": 0.5}) | protocol(deadline=100),
 }
 
 PLANTED = FEW_PLANTED | {

@@ -26,6 +26,8 @@ HOMES = {
     "exchange": {"type": "tree", "aggregators": 4, "bandwidth": 1e9},
     "prices": {"currency": "EUR", "server_hour": 1, "aggregator_hour": 2, "gigabit_hour": 1},
 }
+# Some limits lie close to the figures of one design. These figures assume plain fluids and a short way to aggregators.
+FLUID_HOMES = HOMES | {"network": HOMES["network"] | {"tcp": False}, "exchange": HOMES["exchange"] | {"latency": "1 ms"}}
 AGGREGATORS = {"name": "n", "pointer": "/exchange/aggregators", "range": {"from": 1, "to": 20, "count": 20}}
 LINK = {"name": "link", "pointer": "/exchange/bandwidth", "values": ["200 Mbit/s", "1 Gbit/s"]}
 QUORUM = {"name": "quorum", "pointer": "/protocol/quorum", "values": [0.5, 1]}
@@ -123,8 +125,8 @@ class Figures(Case):
         small = {"/network": network, "/exchange": None, "/task/parameters": 1}
         near, far = self.run_network(small)["regions"]
         self.assertEqual((near["name"], near["miners"], far["miners"], far["lost_share"]), ("near", 45, 15, 0))
-        self.assertAlmostEqual(near["response_s"], 2.04, places=2)
-        self.assertAlmostEqual(far["response_s"], 8.04, places=2)
+        self.assertAlmostEqual(near["response_s"], 2, places=2)
+        self.assertAlmostEqual(far["response_s"], 8, places=2)
         run = self.run_network(small | {"/protocol/deadline": 5})
         self.assertEqual([region["lost_share"] for region in run["regions"]] + [run["lost_share"]], [0, 1, 0.25])
         self.assertNotIn("response_s", run["regions"][1])
@@ -151,6 +153,7 @@ class Figures(Case):
 
 class Goal(Case):
     def test_the_sweep_and_the_plan_find_the_best_cell(self):
+        self.write("network.json", FLUID_HOMES)
         text = self.study("sweep")
         cells = {}
         for row in laws.read_rows(self.folder / "sweep/sweep.csv"):
@@ -294,9 +297,9 @@ class Goal(Case):
 
     def test_a_design_that_new_seeds_refute_misses_its_condition(self):
         speed = {"type": "lognormal", "median": "1 Gflop/s", "sigma": 0.15}
-        task = {"type": "synthetic", "shards": 1000, "shard_work": "1 Gflop"}
+        task = {"type": "synthetic", "shards": 1000, "shard_work": "1 Gflop", "shard_size": "250 kB"}
         network = {"rounds": 1, "task": task, "miners": [{"speed": speed}], "allocation": {"weighting": "nominal_speed"}}
-        self.write("network.json", network)
+        self.write("network.json", network | {"network": {"tcp": False}})
         axis = {"name": "miners", "pointer": "/miners/0/count", "values": [8, 16, 32, 64]}
         goal = {"axes": [axis], "least": "miners", "repetitions": None}
         text = self.study("plan", require=["round_s <= 66 s"], **goal)
@@ -316,7 +319,7 @@ class Goal(Case):
             "rounds": 3,
             "task": {"type": "timing", "parameters": 2_000_000, "step_time": "3 s"},
             "miners": [{"count": 2000, "download": "50 Mbit/s", "upload": upload}],
-            "network": {"type": "star", "hub": {"bandwidth": "1 Gbit/s"}},
+            "network": {"type": "star", "hub": {"bandwidth": "1 Gbit/s"}, "tcp": False},
             "prices": {"server_hour": 1, "gigabit_hour": 0.3, "miner_hour": 0.001},
         }
         self.write("network.json", network)
@@ -335,9 +338,9 @@ class Goal(Case):
         links = {"upload": speed | {"median": upload, "sigma": sigmas[1]}, "download": 3e8}
         miners = {"count": 200, "speed": speed} | links
         changes = {"seed": seed, "rounds": 1, "task": {"type": "timing"} | task, "miners": [miners]}
-        changes["network"] = {"type": "star", "hub": {"bandwidth": hub}}
+        changes["network"] = {"type": "star", "hub": {"bandwidth": hub}, "tcp": False}
         changes["prices"] = dict(zip(("server_hour", "aggregator_hour", "gigabit_hour", "gigabyte"), prices))
-        self.write("network.json", HOMES | changes)
+        self.write("network.json", FLUID_HOMES | changes)
 
     def test_the_search_looks_across_steps_before_it_gives_up(self):
         task = {"parameters": 11421558, "step_time": 3.3088}
@@ -365,12 +368,13 @@ class Goal(Case):
     def test_an_impossible_goal_shows_the_closest_design(self):
         text = self.study("plan", status=1, axes=[LINK], require=["round_s <= 1 s"])
         plan = self.read("plan/summary.json")
-        self.assertEqual((plan["outcome"], plan["set"]), ("out_of_reach", {"/exchange/bandwidth": "1 Gbit/s"}))
+        closest = {"/exchange/bandwidth": "1 Gbit/s", "/exchange/latency": "20 ms"}  # The study has fixed the latency.
+        self.assertEqual((plan["outcome"], plan["set"]), ("out_of_reach", closest))
         self.assertIn("misses round_s <= 1 s", text.replace("`", ""))
         self.assertFalse((self.folder / "plan/meets").exists())
 
     def test_a_plan_resumes_from_any_part_of_its_journal_with_any_threads(self):
-        self.study("plan")
+        self.study("plan", require=["round_s <= 12 s"])
         whole = {name: (self.folder / "plan" / name).read_text() for name in ("plan.csv", "summary.json")}
         journal = self.folder / "plan/trials.journal"
         journal.write_text("".join(journal.read_text().splitlines(keepends=True)[:8]))
@@ -414,7 +418,7 @@ class Goal(Case):
 class Scale(Case):
     def scale(self, **keys):
         task = {"type": "timing", "parameters": 1_000_000, "step_time": "10 s"}
-        network = {"type": "star", "hub": {"bandwidth": "100 Gbit/s"}, "link": {"bandwidth": "1 Gbit/s"}}
+        network = {"type": "star", "hub": {"bandwidth": "100 Gbit/s"}, "link": {"bandwidth": "1 Gbit/s"}, "tcp": False}
         base = {"seed": 1, "rounds": 3, "task": task, "miners": [{"count": 40}], "network": network}
         self.write("scale.json", base | keys)
         words = ("--nodes", "40", "--repetitions", "1", "--verbose", "--out", "scale", "--force")
