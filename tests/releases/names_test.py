@@ -60,19 +60,23 @@ class Names(unittest.TestCase):
                 for folder in sorted({name.partition("/")[0] for name in listed(release, "columns")}):
                     write_folders.write_folder(PROGRAM, pathlib.Path(scratch), folder)
                 offered = names.columns(pathlib.Path(scratch))
-                # Some keys are written only for a warning, a round without an update, or a wait for a straggler.
+                # Some keys are written only for an attack that passes, a warning, a round without an update, or a wait
+                # for a straggler.
                 slow = {"speed": "100 flop/s", "slowdown": {"type": "lognormal", "sigma": 0.5}}
                 for folder, name, change in (
+                    ("run", "faults", {"protocol": {"deadline": "600 ms"}}),
                     ("run", "faults", {"faults": {"loss": {"rate": "90 %"}}, "warnings": ["a guess"]}),
                     ("model", "model", {"miners": [{"count": 5}, slow]}),
                     ("validators", "validators", {"miners": [{"count": 5}, slow]}),
                 ):
                     if pathlib.Path(scratch, folder).exists():
                         config = pathlib.Path(scratch, f"{name}.json")
-                        config.write_text(json.dumps(json.loads(config.read_text()) | change))
+                        stored = json.loads((release / "folders" / config.name).read_text())
+                        config.write_text(json.dumps(stored | change))
                         shutil.rmtree(pathlib.Path(scratch, folder))
                         write_folders.write_folder(PROGRAM, pathlib.Path(scratch), folder)
-                self.check("columns", offered | names.columns(pathlib.Path(scratch)), [release])
+                        offered |= names.columns(pathlib.Path(scratch))
+                self.check("columns", offered, [release])
 
     def test_headers(self):
         self.check("headers", names.headers(SOURCE))
