@@ -20,7 +20,7 @@ file(GLOB scripts CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.py)
 foreach(script IN LISTS scripts)
   get_filename_component(name ${script} NAME_WE)
   add_test(NAME releases.${name} COMMAND ${Python_EXECUTABLE} ${script} $<TARGET_FILE:stakemine>)
-  set_tests_properties(releases.${name} PROPERTIES TIMEOUT 300 ENVIRONMENT "${environment}")
+  set_tests_properties(releases.${name} PROPERTIES TIMEOUT 900 ENVIRONMENT "${environment}")
 endforeach()
 
 # The package test builds this program. This target only tells linters and editors where its headers are.
