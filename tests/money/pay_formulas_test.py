@@ -57,15 +57,17 @@ class Claims(unittest.TestCase):
 
     def test_yuma_counts_the_rounds_before_a_withdrawal(self) -> None:
         withdrawals = [{"group": "b", "round": 2}, {"group": "w", "round": 8}]
-        run = Run(
-            miners=[group("a"), group("b")],
-            validators=[group("v"), group("w")],
-            consensus={"type": "yuma", "rounds_per_epoch": 10},
-            incentives={"reward": "consensus", "withdrawals": withdrawals},
-        )
-        stays, leaves = run.column("reward", "validators")
-        self.assertAlmostEqual(leaves / stays, 0.4 / 0.6, places=3)
-        self.assertAlmostEqual(run.pay[1] / run.pay[0], 0.2 * 50 / 100, places=3)
+        # Miner b does half of the work in 2 of the 10 rounds.
+        for rated_work, pay_ratio in (("epoch", 0.1 / 0.9), ("latest", 0.2 * 50 / 100)):
+            run = Run(
+                miners=[group("a"), group("b")],
+                validators=[group("v"), group("w")],
+                consensus={"type": "yuma", "rounds_per_epoch": 10, "rated_work": rated_work},
+                incentives={"reward": "consensus", "withdrawals": withdrawals},
+            )
+            stays, leaves = run.column("reward", "validators")
+            self.assertAlmostEqual(leaves / stays, 0.4 / 0.6, places=3)
+            self.assertAlmostEqual(run.pay[1] / run.pay[0], pay_ratio, places=3)
 
     def test_asynchronous_pay_follows_work(self) -> None:
         miners = [group("a", 1, 50), group("b", 1, 30), group("c", 1, 20)]
