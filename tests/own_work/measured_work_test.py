@@ -53,7 +53,7 @@ class Options(WithOptions):
         self.run_it("--set", "/task/options/factor=0.25", "--set", "/task/options/size=1e2", "--seed", 7)
         self.assertEqual(self.column("out/rounds.csv", "value"), [1 / 4, 1 / 16, 1 / 64])
         self.assertEqual((self.folder / "out/finish.txt").read_text(), "0.015625 7\n")
-        self.assertEqual(self.computed(), 300)
+        self.assertEqual(self.computed(), 300 + 100 // 8)  # One miner's share gives TCP the usual size of a result.
         page = self.folder / "out/report.html"
         before = page.read_text(encoding="utf-8")
         self.assertIn('"name":"value","round":[1,2,3],"values":[0.25,0.0625,0.015625]', before)
@@ -162,7 +162,8 @@ class Costs(WithOptions):
 
     def test_without_costs_the_search_for_advice_computes_the_work_once(self):
         self.study("scale", "network.json", "--nodes", "4,16", "--repetitions", 1)
-        self.assertEqual(self.computed(), (2 + 1) * 3 * 64)
+        probes = 64 // 4 + 64 // 16  # At each size, one miner's share gives TCP the usual size of a result.
+        self.assertEqual(self.computed(), (2 + 1) * 3 * 64 + probes)
 
     def test_each_command_says_that_the_time_is_assumed(self):
         axes = [{"pointer": "/miners/0/count", "values": [2, 4]}]
