@@ -111,14 +111,15 @@ def violations(config: dict) -> str:
 
 class Silences(unittest.TestCase):
     def test_in_virtual_time(self) -> None:
-        for seed in range(few_or_all(60, 2000)):
+        # A goodbye waits in the coordinator's queue (337).
+        for seed in sorted({337, *range(few_or_all(60, 2000))}):
             config = draw_config(seed)
             self.assertEqual(violations(config), "", json.dumps(config))
 
     def test_with_harsh_faults(self) -> None:
         # A miner dies during a leave (130, 342, 665), leaves before shards are free (886), says goodbye after its crash
-        # (1058), or is parked while only replicas wait (1332).
-        for seed in sorted({130, 342, 665, 886, 1058, 1332, *range(few_or_all(20, 1000))}):
+        # (1058), is parked while only replicas wait (1332), or dies during its back-off (954).
+        for seed in sorted({130, 342, 665, 886, 954, 1058, 1332, *range(few_or_all(20, 1000))}):
             config = with_harsh_faults(draw_config(seed))
             self.assertEqual(violations(config), "", json.dumps(config))
 
