@@ -246,6 +246,12 @@ void scale_distribution(Json& distribution, double factor) {
   }
 }
 
+// The latency models of a full mesh have a type too, and "by_stake" writes its units.
+bool has_plain_parameters(const Json& value) {
+  const Json type = value.is_object() ? value.value("type", Json{}) : Json{};
+  return !type.is_null() && type != "by_stake" && type != "drawn" && type != "coordinates";
+}
+
 void slow_down(Json& section, double factor) {
   for (const auto& [name, value] : section.items()) {
     const bool is_time = name == "latency" || name == "jitter";
@@ -253,7 +259,7 @@ void slow_down(Json& section, double factor) {
     if (name == "step_time" || name == "shard_time" || name == "reference_speed") continue;
     if (value.is_string()) {
       value = slowed(value.get<std::string>(), factor).value_or(value.get<std::string>());
-    } else if ((is_time || is_rate) && value.contains("type") && value["type"] != "by_stake") {
+    } else if ((is_time || is_rate) && has_plain_parameters(value)) {
       scale_distribution(value, is_time ? factor : 1 / factor);
     } else if (value.is_structured()) {
       slow_down(value, factor);
