@@ -123,9 +123,10 @@ void absent_miner_changes_nothing(const LawCase& law_case) {
   require(!stake_of_absent_counts(config) && config["validators"].empty() && network != "regions" &&
           network != "graph" && at(config, "/exchange/formation") != "grid" && !has_tree(config) &&
           (at(config, "/task/scaling") != "strong" || !is_asynchronous(config)));
-  if (at(config, "/task/type") != "timing") {
+  if (at(config, "/task/type") != "timing" || config["task"].contains("shards")) {
     Json& task = config["task"];
-    require(task["type"] == "synthetic" || at(config, "/task/placement/type") == "coordinator");
+    require(task["type"] == "synthetic" || task["type"] == "timing" ||
+            at(config, "/task/placement/type") == "coordinator");
     Json& divided = task.contains("placement") ? task["placement"] : task;
     divided.erase("shards_per_miner");
     divided["shards"] = 23;
@@ -238,11 +239,18 @@ std::optional<std::string> slowed(const std::string& text, double factor) {
 }
 
 // Scales the parameters of a distribution that have the unit of its values.
-void scale_distribution(Json& distribution, double factor) {
+// A list may write a value with its unit. \param scale multiplies the plain numbers.
+void scale_distribution(Json& distribution, double factor, double scale) {
   for (const auto& [name, value] : distribution.items()) {
     if (name == "alpha" || name == "exponent" || (name == "sigma" && distribution["type"] == "lognormal")) continue;
     if (value.is_string()) continue;
-    for (Json& number : value) number = number.get<double>() * factor;  // A single number is a range of one.
+    for (Json& entry : value) {  // A single number is a range of one.
+      if (entry.is_string()) {
+        entry = slowed(entry.get<std::string>(), factor).value();
+      } else {
+        entry = entry.get<double>() * scale;
+      }
+    }
   }
 }
 
@@ -260,7 +268,7 @@ void slow_down(Json& section, double factor) {
     if (value.is_string()) {
       value = slowed(value.get<std::string>(), factor).value_or(value.get<std::string>());
     } else if ((is_time || is_rate) && has_plain_parameters(value)) {
-      scale_distribution(value, is_time ? factor : 1 / factor);
+      scale_distribution(value, factor, is_time ? factor : 1 / factor);
     } else if (value.is_structured()) {
       slow_down(value, factor);
     }
@@ -346,7 +354,9 @@ void all_cuts_are_alike(const LawCase& law_case) {
   with_outage["faults"]["hub_outage"].push_back(period);
   for (const Json& group : config["miners"]) period["groups"].push_back(group.at("name"));
   config["faults"]["partitions"].push_back(period);
-  expect_alike(law_case.runner.run("partition", config), law_case.runner.run("outage", with_outage));
+  // Only a partition is held against the miners.
+  if (at(config, "/incentives/slashing").is_null() && !pays_without_work(config))
+    expect_alike(law_case.runner.run("partition", config), law_case.runner.run("outage", with_outage));
   config["network"]["tcp"] = false;
   with_window["network"]["tcp"] = false;
   expect_alike(law_case.runner.run("fluids", config), law_case.runner.run("window", with_window));
