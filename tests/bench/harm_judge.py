@@ -29,6 +29,18 @@ def seconds(text):
     return float(number) * SECONDS[unit]
 
 
+def with_stated_latency(config):
+    """Writes the latency that a star assumes, which a stored config leaves out. TCP's window stays as it was."""
+    network = config["network"]
+    if network["type"] != "star" or "latency" in network["link"]:
+        return config
+    stated = {"/network/link/latency": "20 ms"}
+    has_no_latency = not any("latency" in group for group in config["miners"])
+    if has_no_latency and network.get("tcp") and "max_window" not in network["tcp"]:
+        stated["/network/tcp/max_window"] = 1e15
+    return changed(config, stated)
+
+
 def noises(config, up_s):
     """Returns the resolved config under each noise. Stalls last 30 ms on average, and come at most once a second."""
     def doubled(value):
@@ -42,7 +54,7 @@ def noises(config, up_s):
     jitter = config["network"]["link"].get("jitter") or {"type": "exponential", "mean": "5 ms"}
     return {"stalls": changed(config, {"/faults/churn": config["faults"]["churn"] + [stalls]}),
             "jitter": changed(config, {"/network/link/jitter": jitter}), "slower machines": changed(config, slower),
-            "double latency": doubled(config)}
+            "double latency": doubled(with_stated_latency(config))}
 
 
 def outcomes_of(summary, miners):
