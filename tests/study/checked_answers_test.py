@@ -87,11 +87,12 @@ class NewSeeds(Case):
 
 class Harms(Case):
     def test_each_study_gives_the_warning_of_its_runs_once(self):
-        far = {"network": {"link": {"bandwidth": "1 Gbit/s", "latency": "40 ms"}}}
+        unused = {"miners": [{"count": 10, "stake": 10}, {"count": 10}],
+                  "task": TIMING["task"] | {"scaling": "strong"}}  # This task ignores the stakes.
         axis = ("/rounds", [3, 4])
-        texts = [self.study(command, far, *axis, least="round_s") for command in ("sweep", "plan")]
-        texts.append(self.study("sweep", far, *axis, metrics=["round_s"]))
-        texts.append(self.on_network("plan", far, "--most", "/rounds=3,4", "--require", "round_s <= 1 h"))
+        texts = [self.study(command, unused, *axis, least="round_s") for command in ("sweep", "plan")]
+        texts.append(self.study("sweep", unused, *axis, metrics=["round_s"]))
+        texts.append(self.on_network("plan", unused, "--most", "/rounds=3,4", "--require", "round_s <= 1 h"))
         (warning,) = self.plain()["warnings"]
         self.assertEqual([text.count(warning) for text in texts], [1, 1, 1, 1])
 

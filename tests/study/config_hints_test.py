@@ -8,6 +8,7 @@ import unittest
 from star_case import STAR, Case
 
 LEARNING = {"type": "learning", "data": "make_blobs", "placement": "iid", "training": "federated_averaging"}
+ANY_SPEED = STAR["task"] | {"reference_speed": "1 Gflop/s"}
 
 
 def members_of(fragment):
@@ -30,7 +31,7 @@ class Guesses(Case):
         (self.folder / "table.csv").write_text("site,x,outcome\n" + rows)
         for text in texts:
             members = members_of(json.loads(f'"{text}"'))
-            task = LEARNING if members.keys() & {"privacy", "aggregation", "exchange"} else STAR["task"]
+            task = LEARNING if members.keys() & {"privacy", "aggregation", "exchange"} else ANY_SPEED
             with self.subTest(text):
                 self.on({**STAR, "task": task, **members}, "run")
 

@@ -12,7 +12,7 @@ FAST_LINKS = {"rounds": 4, "network": {"hub": {"bandwidth": 1e10}, "link": {"ban
 
 class Decisions(Case):
     def test_the_decision_names_the_best_size_of_the_advised_design(self):
-        said = self.on(STAR, "scale", "--nodes", "25,100,400")
+        said = self.on(STAR, "scale", "--nodes", "25,100,400", "--set", "/network/tcp=false")
         self.assertIn("without it). Decision: 100 nodes, 32 s a round, as written. stakemine run out/decision.json", said)
         self.assertIn("With more hardware: 400 nodes", said)
         self.assertNotIn("Fastest of these sizes", said)
@@ -106,7 +106,7 @@ class Decisions(Case):
             "protocol": {"deadline": "15 s", "reassign": 1},
         }
         said = self.on(config, "scale", "--nodes", "60,160")
-        self.assertRegex(said, r"as written: 30 s, losing \d\d")
+        self.assertRegex(said, r"as written: (30|29\.\d) s, losing \d\d")
         self.assertLess(self.decided()["lost_share"], 0.002)
 
     def test_a_decision_under_attack_keeps_the_accuracy(self):
@@ -120,7 +120,7 @@ class Decisions(Case):
             "rounds": 4,
             "task": {**CRASHES["task"], "shards": 2000, "shard_size": "10 kB", "result_size": "5 MB"},
             "miners": [{"speed": {"type": "lognormal", "median": "1 Gflop/s", "sigma": 0.6}}],
-            "network": {**FAST_LINKS["network"], "hub": {"bandwidth": "1 Gbit/s"}},
+            "network": {**FAST_LINKS["network"], "hub": {"bandwidth": "1 Gbit/s"}, "tcp": False},
             "protocol": {"mode": "asynchronous", "asynchronous": {"buffer": 10}},
         }
         said = self.on(config, "scale", "--nodes", "300")

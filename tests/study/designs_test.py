@@ -10,7 +10,7 @@ from study_case import StudyCase
 UNEQUAL = [{"count": 4, "stake": 10, "speed": "10 Gflop/s"}, {"count": 4, "stake": 1, "speed": "1 Gflop/s"}]
 BATCH = {"type": "timing", "parameters": 1000, "step_work": "440 Gflop", "scaling": "strong"}
 LARGE_BATCH = BATCH | {"parameters": "25M", "shards": 440}  # The model needs 0.8 s on the hub's link.
-LINKS = {"hub": {"bandwidth": "1 Gbit/s"}, "link": {"bandwidth": "10 Gbit/s", "latency": "1 ms"}}
+LINKS = {"hub": {"bandwidth": "1 Gbit/s"}, "link": {"bandwidth": "10 Gbit/s", "latency": "1 ms"}, "tcp": False}
 
 
 class Designs(StudyCase):

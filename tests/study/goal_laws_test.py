@@ -129,7 +129,8 @@ class Answers(GoalCase):
             self.assertLess(self.answer(CHECKED, "10,100", "round_s <= 40 s", lifting), alone)
 
     def test_each_share_of_the_attackers_is_tested_in_longer_runs(self):
-        leaving = {"type": "exponential", "up": "200 s", "down": "200 s", "groups": ["honest"], "effect": "leave"}
+        leaving = {"type": "exponential", "up": "200 s", "down": "200 s", "groups": ["honest"], "effect": "leave",
+                   "start": "up"}
         task = {"type": "synthetic", "shards": 1000, "shard_time": "10 ms", "shard_size": 0, "result_size": 0}
         network = CHEATS | {"rounds": 10, "task": task, "faults": {"churn": [leaving]}, "protocol": {"deadline": 10}}
         for figure in ("attack/work_share", "pay/groups/1/pay"):

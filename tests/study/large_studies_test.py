@@ -20,7 +20,7 @@ HUB = {"hub": {"bandwidth": "1 Gbit/s"}}
 STRAGGLERS = [{"count": 16, "slowdown": {"type": "share_of_rounds", "share": 0.05, "factor": 5}}]
 RARE_CRASHES = {
     "miners": [{"count": 16}],
-    "faults": {"churn": [{"type": "exponential", "up": "90 min", "down": "60 s"}]},
+    "faults": {"churn": [{"type": "exponential", "up": "90 min", "down": "60 s", "start": "up"}]},
     "protocol": {"deadline": "300 s", "reassign": 1},
 }
 

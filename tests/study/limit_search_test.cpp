@@ -31,6 +31,9 @@ constexpr const char* kHealthy = R"({"seed": 1, "rounds": 3, "miners": [{"count"
   "task": {"type": "synthetic", "shards_per_miner": 4, "shard_work": "1 Gflop", "shard_size": "10 kB", "result_size": "1 MB"},
   "network": {"type": "star", "hub": {"bandwidth": "1000 Gbit/s"}, "link": {"bandwidth": "1 Gbit/s", "latency": "10 ms"}}})";
 
+// For the tests that calculate the time of a transfer as its size over the bandwidth, plus one latency.
+constexpr const char* kNoTcp = "/network/tcp=false";
+
 ScaleStudy study_of(const std::vector<std::string>& sets, std::vector<std::uint64_t> nodes = {20},
                     std::uint64_t seeds = 1) {
   std::vector<config::Override> overrides;
@@ -127,7 +130,7 @@ void expect_limit(const std::vector<std::string>& sets, const std::string& field
 TEST(LimitSearch, FindsTheUplinkOfARegion) {
   // Ten updates of 8 Mbit share 2 Mbit/s: 40 s. Only a value that the config states is a level.
   const auto with_other_region = [](const std::string& uplink) -> std::vector<std::string> {
-    return {"/network/type=regions", "/network/latency=[[0, 0.1], [0.1, 0]]",
+    return {kNoTcp, "/network/type=regions", "/network/latency=[[0, 0.1], [0.1, 0]]",
             R"(/network/regions=[{"name": "eu", "share": 0.5)" + uplink +
                 R"(}, {"name": "asia", "share": 0.5, "uplink": 2e6}])"};
   };
@@ -137,15 +140,16 @@ TEST(LimitSearch, FindsTheUplinkOfARegion) {
 
 TEST(LimitSearch, OffersServersBeforeAFasterHub) {
   // Twenty updates of 8 Mbit take 80 s, and a tenth of that with ten times the capacity.
-  const Found found =
-      find(study_of({R"(/network/hub={"upload": "10 Gbit/s", "download": "2 Mbit/s"})", "/aggregation=trimmed_mean"}));
+  const Found found = find(study_of(
+      {kNoTcp, R"(/network/hub={"upload": "10 Gbit/s", "download": "2 Mbit/s"})", "/aggregation=trimmed_mean"}));
   EXPECT_THAT(texts_of(found), ElementsAre("/network/hub/servers=10", "/network/hub/download=20Mbit/s"));
   EXPECT_NEAR(found.factor, 84 / 12.02, 0.05);
 }
 
 TEST(LimitSearch, BringsTheWorstGroupToTheLevelOfTheOthers) {
   const Found found = find(study_of({R"(/miners=[{"count": 4, "background": 0.5}, {"count": 6, "background": 0.95},
-                                                 {"count": 10, "background": 0.5}])"}),
+                                                 {"count": 10, "background": 0.5}])",
+                                     kNoTcp}),
                            AdviceKind::level);
   EXPECT_EQ(text_of(found.best), "/miners/1/background=0.5");
   EXPECT_EQ(found.best.kind, AdviceKind::level);
@@ -209,8 +213,8 @@ TEST(LimitSearch, DoesNotReplaceASlowMajority) {
 }
 
 TEST(LimitSearch, FindsTheEvaluationOfValidators) {
-  const Found found = find(study_of(
-      {R"(/validators=[{"count": 4, "evaluation_time": "2 s"}])", "/consensus=yuma", "/incentives/reward=consensus"}));
+  const Found found = find(study_of({kNoTcp, R"(/validators=[{"count": 4, "evaluation_time": "2 s"}])",
+                                     "/consensus=yuma", "/incentives/reward=consensus"}));
   EXPECT_THAT(found.fields, ElementsAre("/validators/0/evaluation_time"));
   EXPECT_NEAR(gain_without(found, "the validators' evaluation"), 44.2 / 4.2, 0.3);
 }
@@ -222,7 +226,8 @@ TEST(LimitSearch, FindsTheKeyAgreementOfSecureAggregation) {
 }
 
 TEST(LimitSearch, GivesIdleMinersFinerShardsOfTheSameJob) {
-  const Found found = find(study_of({R"(/task={"type": "synthetic", "shards": 2, "shard_work": "10 Gflop"})"}));
+  const Found found = find(study_of(
+      {kNoTcp, R"(/task={"type": "synthetic", "shards": 2, "shard_work": "10 Gflop", "shard_size": "250 kB"})"}));
   const Remedy& more = found.best;
   EXPECT_EQ(text_of(more), "/task/shard_work=1Gflop /task/shards=20 /task/shard_size=25kB");
   EXPECT_EQ(more.metric, "virtual_time_s");
@@ -251,7 +256,7 @@ TEST(LimitSearch, CutsOffAtMostATenthOfTheWork) {
 TEST(LimitSearch, FindsWorkBySpeed) {
   // The slow miner needs 1,600 s for its 40 of the 800 shards. Afterwards it has one, and the others have up to 43.
   const Found found = find(study_of({R"(/miners=[{"count": 19}, {"count": 1, "speed": "25 Mflop/s"}])",
-                                     "/task/shards_per_miner=40", "/allocation=largest_remainder"}));
+                                     "/task/shards_per_miner=40", "/allocation=largest_remainder", kNoTcp}));
   const auto remedy =
       std::ranges::find(found.size.remedies, std::vector<std::string>{"unequal speeds"}, &Remedy::limits);
   ASSERT_NE(remedy, found.size.remedies.end());
@@ -269,8 +274,8 @@ TEST(LimitSearch, CallsAFaultABottleneckAndNoAdvice) {
 
 TEST(LimitSearch, NamesTwoLimitsThatHideEachOther) {
   // Twenty links of 1 Mbit/s carry as much as the hub.
-  const Found found =
-      find(study_of({"/network/hub/bandwidth=20 Mbit/s", "/network/link/bandwidth=1 Mbit/s"}), AdviceKind::purchase);
+  const Found found = find(study_of({kNoTcp, "/network/hub/bandwidth=20 Mbit/s", "/network/link/bandwidth=1 Mbit/s"}),
+                           AdviceKind::purchase);
   EXPECT_THAT(found.fields, UnorderedElementsAre("/network/hub/bandwidth", "/network/link/bandwidth"));
   EXPECT_NEAR(found.factor, 12.3 / 4.85, 0.05) << "with ten times the capacities, a tenth of the 8.3 s stays";
 }
@@ -353,7 +358,8 @@ TEST(LimitSearch, AdvisesNothingIfTheTrainingDiverges) {
 
 TEST(LimitSearch, ListsTheWinningMovesOnlyWhereTheyGain) {
   // Latency takes 8 s of each round, and the hub 80 ms for each miner.
-  const ScaleStudy study = study_of({"/network/hub/bandwidth=100 Mbit/s", "/network/link/latency=4 s"}, {10, 1000});
+  const ScaleStudy study =
+      study_of({kNoTcp, "/network/hub/bandwidth=100 Mbit/s", "/network/link/latency=4 s"}, {10, 1000});
   Journal journal = Journal::in_memory();
   const LimitSearch found = search(study, journal);
   ASSERT_EQ(found.sizes.size(), 2U);
@@ -393,7 +399,9 @@ TEST(LimitSearch, GoesOnFromEveryPartOfItsJournal) {
 }
 
 TEST(LimitSearch, AddsFewRunsToAStudyOfUnequalStake) {
-  const ScaleStudy study{experiment::read_config(STAKEMINE_SOURCE_DIR "/configs/star-scaling.json"),
+  // One change suffices here. With TCP, a second pass of the climb would turn off its slow start.
+  const std::vector<config::Override> set{config::Override::parse(kNoTcp)};
+  const ScaleStudy study{experiment::read_config(STAKEMINE_SOURCE_DIR "/configs/star-scaling.json", set),
                          {.nodes = {300}, .threads = {1}, .repetitions = 1}};
   const Found found = find(study);
   EXPECT_EQ(found.fields.at(0), "/allocation/weighting");

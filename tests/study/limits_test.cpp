@@ -21,7 +21,8 @@ std::vector<Gain> gains_of(const Parts& parts) {
   const std::string text = fmt::format(
       R"({{"seed": 1, "rounds": 2, "miners": {}, "allocation": "largest_remainder",
           "task": {{"type": "synthetic", "shards_per_miner": 1, "shard_work": "1 Gflop", "shard_size": "1 MB", "result_size": "1 MB"}},
-          "network": {{"type": "star", "hub": {{"bandwidth": "{}"}}, "link": {{"bandwidth": "{}", "latency": "{}"}}}}{}}})",
+          "network": {{"type": "star", "tcp": false, "hub": {{"bandwidth": "{}"}},
+                       "link": {{"bandwidth": "{}", "latency": "{}"}}}}{}}})",
       parts.miners, parts.hub, parts.link, parts.latency, parts.more);
   const ScaleStudy study{experiment::read_config_text(text, "net.json"),
                          {.nodes = {10}, .threads = {1}, .repetitions = 1}};

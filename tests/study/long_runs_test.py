@@ -8,8 +8,8 @@ from study_case import StudyCase
 
 TASK = {"type": "synthetic", "shards": 240, "shard_time": "0.5 s", "shard_size": 0, "result_size": 100}
 CALM = {"seed": 1, "rounds": 3, "task": TASK, "miners": [{"count": 12}]}
-# A third of the miners are away in the long run, so a round of 10 s then takes over 15 s.
-LEAVES = {"type": "exponential", "up": 1200, "down": 600, "effect": "leave"}
+# All miners are there at first. A third of them are away in the long run, so a round of 10 s then takes over 15 s.
+LEAVES = {"type": "exponential", "up": 1200, "down": 600, "effect": "leave", "start": "up"}
 SPOT = CALM | {"faults": {"churn": [LEAVES]}, "protocol": {"deadline": "120 s", "notice_leave": True}}
 MIN_MINERS_GOAL = ("--least=/miners/0/count=6,40", "--require=round_s <= 12 s")
 # With equal work, the first round takes 30 s. With measured speeds, all later ones take 12 s.
@@ -140,7 +140,7 @@ class Scaling(LongRunCase):
     def test_the_largest_size_wins_only_before_its_miners_crash(self) -> None:
         network = CALM | {
             "task": TASK | {"shards": 2000},
-            "faults": {"churn": [{"type": "exponential", "up": 86400, "down": 1800}]},
+            "faults": {"churn": [{"type": "exponential", "up": 86400, "down": 1800, "start": "up"}]},
             "protocol": {"deadline": "4 min", "reassign": 2},
         }
         text = self.study("scale", network, "--nodes=20,200", "--no-advice")
@@ -153,7 +153,7 @@ class Scaling(LongRunCase):
             "rounds": 5,
             "task": {"type": "synthetic", "shards": 2000, "shard_work": 1e9, "shard_size": 1e3, "result_size": 1e6},
             "network": {"hub": {"bandwidth": "1 Gbit/s"}},
-            "faults": {"churn": [{"type": "exponential", "up": "1 h", "down": "5 min"}]},
+            "faults": {"churn": [{"type": "exponential", "up": "1 h", "down": "5 min", "start": "up"}]},
             "protocol": {"deadline": "250 s"},
         }
         self.study("scale", network, "--nodes=100")
@@ -167,10 +167,10 @@ class Scaling(LongRunCase):
         network = {
             "seed": 1,
             "rounds": 5,
-            "task": {"type": "synthetic", "shards": 400, "shard_work": "1 Gflop", "result_size": "2 MB"},
+            "task": {"type": "synthetic", "shards": 400, "shard_work": "1 Gflop", "shard_size": "250 kB", "result_size": "2 MB"},
             "miners": [{"count": 20, "speed": "10 Gflop/s"}],
             "network": {"hub": {"bandwidth": "100 Mbit/s"}},
-            "faults": {"churn": [{"type": "exponential", "up": 20000, "down": 10000}]},
+            "faults": {"churn": [{"type": "exponential", "up": 20000, "down": 10000, "start": "up"}]},
             "protocol": {"deadline": "6 s"},
         }
         self.assertIn("s in longer runs), with", self.study("scale", network, "--nodes=20"))

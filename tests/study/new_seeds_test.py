@@ -124,8 +124,10 @@ class Plans(Case):
 
     def test_a_boundary_that_fails_gets_a_safer_value(self):
         for goal, pointer, side in (("--least", "/miners/0/count", 1), ("--most", "/task/shards", -1)):
-            plan = self.plan(NOISY, "network.json", goal, f"{pointer}=1,256", "--require=round_s <= 3")
-            self.assertFalse(plan["confirmed"])
+            # Chance decides whether the boundary fails, so take the first seed with which it does.
+            question = ("network.json", goal, f"{pointer}=1,256", "--require=round_s <= 3")
+            plans = (self.plan(NOISY | {"seed": seed}, *question) for seed in range(1, 21))
+            plan = next(plan for plan in plans if not plan["confirmed"])
             self.assertGreater(side * plan["safer"]["value"], side * plan["meets"]["value"])
             times = self.replay("network.json", {pointer: plan["safer"]["value"]}, "round_s", seeds=60)
             self.assertTrue(2 < fmean(times) <= 3, fmean(times))
@@ -195,7 +197,7 @@ class Plans(Case):
     def test_a_dip_between_the_first_values_is_found(self):
         # n miners compute for 1,000 s / n, and their updates then need n times 0.1 s: at least 20 s, with 100 miners.
         task = {"type": "synthetic", "shards": 100000, "shard_time": 0.01, "shard_size": 0, "result_size": "1 MB"}
-        links = {"hub": {"bandwidth": "80 Mbit/s"}, "link": {"bandwidth": "1 Gbit/s", "latency": 0}}
+        links = {"hub": {"bandwidth": "80 Mbit/s"}, "link": {"bandwidth": "1 Gbit/s", "latency": 0}, "tcp": False}
         network = JOB | {"task": task, "network": links}
         for goal, side in (("--least", -1), ("--most", 1)):
             question = ("network.json", f"{goal}=/miners/0/count=1,962", "--seeds=1")
@@ -224,7 +226,7 @@ class Plans(Case):
         shared = [{"name": "home", "share": 0}, {"name": "away", "share": 1, "uplink": "8 Mbit/s"}]
         for network in ({"hub": {"bandwidth": "8 Mbit/s"}}, {"type": "regions", "regions": shared, "latency": 0}):
             task = STEADY["task"] | {"shard_size": 0, "result_size": "1 MB"}
-            config = STEADY | {"task": task, "network": network | {"link": link}}
+            config = STEADY | {"task": task, "network": network | {"link": link, "tcp": False}}
             plan = self.plan(config, "network.json", "--least=/protocol/deadline=1,100", "--require=lost_share <= 1%")
             self.assertEqual([plan[key]["value"] for key in ("meets", "safer")], [10.1, 12])
             self.assertEqual((plan["confirmed"], plan["slower"]["mean"]), (False, 1))

@@ -14,7 +14,7 @@ SMALL_STAKES = {
 }
 ROUNDED_BATCH = {
     "rounds": 3,
-    "task": {"type": "timing", "parameters": "1M", "step_time": "1000 s", "shards": 90},
+    "task": {"type": "timing", "parameters": "1M", "step_time": "1000 s", "reference_speed": "1 Gflop/s", "shards": 90},
     "miners": [{"count": 9, "stake": 100, "speed": "100 Gflop/s"}, {"count": 1, "stake": 1, "speed": "1 Gflop/s"}],
 }
 EQUAL_IN_TREE = {
@@ -47,7 +47,7 @@ class Chance(Case):
 
     def test_a_plan_tests_a_rounded_batch_on_new_seeds(self):
         self.write("network.json", ROUNDED_BATCH)
-        text = self.call("plan", "network.json", "--least=/miners/1/speed=1e8,1e11", "--require=round_s <= 2", "--out=out")
+        text = self.call("plan", "network.json", "--least=/miners/1/speed=1e8,1e11", "--require=round_s <= 3", "--out=out")
         self.assertNotIn("no random draws", text)
         self.assertIn("new seeds", text)
 

@@ -85,7 +85,8 @@ TEST(ScaleStudy, MeasuresAgreeWithAManualCalculation) {
   const ScaleStudy study{
       experiment::read_config_text(R"({"seed": 3, "rounds": 2, "miners": [{"count": 1, "speed": "1 Gflop/s"}],
         "task": {"type": "synthetic", "shards_per_miner": 1, "shard_work": "1 Gflop", "shard_size": "1 MB", "result_size": "1 MB"},
-        "network": {"type": "star", "hub": {"bandwidth": "1 Gbit/s"}, "link": {"bandwidth": "100 Mbit/s", "latency": "20ms"}},
+        "network": {"type": "star", "tcp": false, "hub": {"bandwidth": "1 Gbit/s"},
+                    "link": {"bandwidth": "100 Mbit/s", "latency": "20ms"}},
         "allocation": "largest_remainder"})",
                                    "net.json"),
       {.nodes = {kMiners}, .threads = {1}, .repetitions = 1}};

@@ -30,7 +30,7 @@ def ring(**task: object) -> Json:
         "rounds": 2,
         "task": {"type": "timing", "parameters": 25_000_000, "step_time": "2 s", **task},
         "miners": [{"count": 4}],
-        "network": {"link": {"bandwidth": "8 Gbit/s", "latency": 0}},
+        "network": {"link": {"bandwidth": "8 Gbit/s", "latency": 0}, "tcp": False},
         "exchange": {"type": "all_reduce"},
     }
 

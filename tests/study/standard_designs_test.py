@@ -96,8 +96,9 @@ class RareThings(Case):
 
 class Promises(Case):
     def test_under_faults_the_budget_cuts_seeds_and_no_rounds(self):
-        # A tree allows no queue, so each miner that is down costs every later round.
-        network = CRASHES | {"exchange": {"type": "tree", "aggregators": 4}}
+        # A tree allows no queue, so each miner that is down costs every later round. The first crash decides the time.
+        outages = CRASHES["faults"]["churn"][0] | {"start": "up"}
+        network = CRASHES | {"exchange": {"type": "tree", "aggregators": 4}, "faults": {"churn": [outages]}}
         self.scale(network, *LARGE, "--budget=1e5")
         promise = self.decided()
         self.assertEqual(promise["seeds"], 3, self.said)
@@ -112,12 +113,13 @@ class Promises(Case):
 
 
 class Rows(Case):
-    def test_asynchronous_devices_get_retries_and_a_bound_on_their_waits(self):
+    def test_asynchronous_devices_get_retries_and_need_no_bound_on_their_waits(self):
+        # A device that returns starts again with the plain deadline, so `longest_retry` gains nothing.
         protocol = {"mode": "asynchronous", "asynchronous": {"buffer": 8}, "deadline": "120 s"}
         self.scale({"rounds": 40, "task": {"type": "synthetic", "shards_per_miner": 1, "shard_time": "60 s"},
                     "miners": [{"count": 8}], "protocol": protocol,
                     "faults": {"churn": [{"type": "exponential", "up": "20 min", "down": "30 min"}]}}, "--nodes=8")
-        self.assertLessEqual({"/protocol/reassign", "/protocol/asynchronous/longest_retry"}, set(self.decided()["set"]), self.said)
+        self.assertEqual(set(self.decided()["set"]), {"/protocol/reassign"}, self.said)
         self.assertLess(self.decided()["lost_share"], 0.03)
 
     def test_a_long_asynchronous_deadline_is_fitted(self):
@@ -126,7 +128,7 @@ class Rows(Case):
         self.scale({"rounds": 200, "task": {"type": "synthetic", "shards_per_miner": 1, "shard_time": "2 s"},
                     "miners": [{"count": 8}], "protocol": protocol,
                     "faults": {"churn": [{"type": "exponential", "up": "1 min", "down": "10 s"}]}}, "--nodes=8")
-        self.assertIn(self.decided()["set"].get("/protocol/deadline"), ("3.4s", "9s", "23s"), self.said)  # TCP adds 0.2 s.
+        self.assertIn(self.decided()["set"].get("/protocol/deadline"), ("3.2s", "8.5s", "22s"), self.said)  # TCP adds 0.1 s.
         self.assertLess(self.decided()["time_s"], 2)  # Without faults, four of eight miners deliver in a second.
 
     def test_unequal_trainers_are_offered_matched_steps(self):

@@ -158,7 +158,8 @@ class Settings(Case):
 class Guards(Case):
     def test_chunks_of_one_shard_keep_the_number_of_shards(self):
         protocol = {"deadline": 690, "dispatch": {"queue": "shared"}}
-        decided = self.scale(64, seed=4389, rounds=5, task=timing("10M", 1000, shards=240), faults=crashes(5000, 30), protocol=protocol)
+        decided = self.scale(64, seed=4389, rounds=5, task=timing("10M", 1000, shards=240), faults=crashes(5000, 30), protocol=protocol,
+                             network={"tcp": False})
         self.assertFalse({"/task/shards", "/protocol/dispatch/chunk", "/protocol/dispatch"} & decided["set"].keys())
         self.assertLess(decided["time_s"], 25, self.said)
 

@@ -9,7 +9,8 @@ from star_case import BY_STAKE, CRASHES, STAR, Case
 
 class Facts(Case):
     def test_a_warning_leaves_the_advice_to_one_command(self):
-        said = self.on(CRASHES, "run")
+        # Results fill the link only as long as most miners are up.
+        said = self.on(CRASHES, "run", "--set", "/faults/churn/0/start=up")
         self.assertIn("results fill", said)
         self.assertNotIn("set /protocol/accumulate", said)
         self.assertEqual(said.count("stakemine scale out/config.json --nodes 30"), 1)

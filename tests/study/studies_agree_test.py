@@ -84,7 +84,7 @@ class SameQuestions(StudyCase):
 
     def test_a_deadline_has_a_margin(self) -> None:
         # One miner never answers. The others need 12.04 s, or 14.2 s on slower hardware.
-        network = JOB | {"task": JOB["task"] | {"shards": 240}, "protocol": {"deadline": 60}}
+        network = JOB | {"task": JOB["task"] | {"shards": 240, "shard_size": "250 kB"}, "protocol": {"deadline": 60}}
         network["miners"] = [{"count": 19}, {"name": "dead", "count": 1}]
         network["faults"] = {"churn": [{"type": "window", "groups": ["dead"]}]}
         # No deadline keeps the second condition on slower hardware, so it must not count there.
@@ -96,7 +96,7 @@ class SameQuestions(StudyCase):
             self.assertIn("No margin", self.text(f"{study}/findings.json"))
         for seeds in (1, 5):
             self.call("scale", "network.json", "--nodes=20", f"--repetitions={seeds}", "--out=scale", "--force")
-            fitted = {DEADLINE: "19s", "/protocol/reassign": 8}  # 1.5 times a round with TCP and without faults
+            fitted = {DEADLINE: "19s", "/protocol/reassign": 8}  # 1.5 times a round without faults
             self.assertIn(fitted, [option["set"] for option in self.read("scale/advice.json")])
 
     def test_stragglers_in_every_run_are_no_rare_fault(self) -> None:

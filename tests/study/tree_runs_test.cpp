@@ -25,7 +25,7 @@ using testing::Pointwise;
 // 1,000 miners compute for 2 s, and exchange 10 MB through 25 aggregators.
 Changes timed() {
   return {"/rounds=1", "/miners/0/count=1000", R"(/task={"type": "timing", "parameters": 2500000, "step_time": "2 s"})",
-          R"(/network={"type": "star", "hub": {"bandwidth": "1 Gbit/s"},
+          R"(/network={"type": "star", "tcp": false, "hub": {"bandwidth": "1 Gbit/s"},
                        "link": {"bandwidth": "100 Mbit/s", "latency": "20 ms"}})",
           R"(/exchange={"type": "tree", "aggregators": 25, "bandwidth": "1 Gbit/s", "latency": "5 ms"})"};
 }
@@ -118,7 +118,7 @@ TEST(Tree, AnAggregatorThatWasDownInBetweenStaysSilent) {
 
 TEST(Tree, HasAnAggregatorInEachRegion) {
   const RunResult run = run_timed({R"(/network={"type": "regions", "hub": {"region": "west", "bandwidth": "10 Gbit/s"},
-      "link": {"bandwidth": "100 Mbit/s", "latency": "20 ms"},
+      "link": {"bandwidth": "100 Mbit/s", "latency": "20 ms"}, "tcp": false,
       "regions": [{"name": "west", "count": 300}, {"name": "north", "count": 200}, {"name": "east", "count": 500}],
       "latency": [[0, 0.015, 0.08], [0.015, 0, 0.06], [0.08, 0.06, 0]],
       "bandwidth": [[null, 8e8, 2e8], [8e8, null, 2.5e8], [1e8, 2.5e8, null]]})",
@@ -219,7 +219,9 @@ TEST(Tree, LosesAndRetransmitsMessagesOnEachHop) {
     const RunResult repeated = run_timed(window + Changes{"/faults/loss/retransmit/timeout=1 s"});
     EXPECT_THAT(column(repeated, "retransmissions"), ElementsAre(messages));
     EXPECT_THAT(column(repeated, "lost_shards"), ElementsAre(0));
-    EXPECT_THAT(repeated.summary.virtual_time_s, near(12.46 + 1));
+    // Both attempts use the link, on which 25 aggregators or the 40 miners of each send their messages.
+    const double repetition_s = hop_s(messages == 25 ? 25 : 40, /*latency_s=*/0);
+    EXPECT_THAT(repeated.summary.virtual_time_s, near(12.46 + 1 + repetition_s));
   }
 }
 

@@ -25,7 +25,7 @@ class UsefulWork(Case):
     def test_an_option_that_delivers_under_some_seeds_is_not_called_unusable_under_all(self):
         task = {"type": "synthetic", "shards": 400, "shard_time": "1 s", "shard_size": "10 kB", "result_size": "100 kB"}
         miners = [{"count": 30, "speed": {"type": "lognormal", "median": "1 Gflop/s", "sigma": 0.5}}]
-        protocol = {"dispatch": {"queue": "shared", "chunk": 10}, "deadline": "1 s", "reassign": 1}
+        protocol = {"dispatch": {"queue": "shared", "chunk": 10, "probe": False}, "deadline": "1 s", "reassign": 1}
         network = {"task": task, "miners": miners, "protocol": protocol, "faults": {"loss": {"rate": "2 %"}}}
         self.write("network.json", network | {"rounds": 10})
         axis = {"pointer": "/protocol/deadline", "values": ["3 s", "30 s"]}
