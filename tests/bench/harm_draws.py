@@ -96,6 +96,8 @@ def with_variations(judge, config, calm, sizes, traits, wanted, chance):
 def with_slower_miners(judge, config, sizes, factor):
     config = changed(config, for_groups(config, "miners", "speed",
                                         lambda group: scaled(group.get("speed", "1 Gflop/s"), factor)))
+    if {"shard_time", "step_time"} & set(config["task"]):  # Such a time holds for the miners as they were.
+        config["task"].setdefault("reference_speed", "1 Gflop/s")
     if "deadline" in config.get("protocol", {}):
         patient = changed(resized(config, sizes[0]), {"/faults": None, "/protocol/deadline": 1e6})
         config["protocol"]["deadline"] = float(f"{4 * judge.run(patient, 1)[0]['round_s']:.2g}")
