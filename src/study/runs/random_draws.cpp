@@ -186,11 +186,12 @@ bool has_alike_rounds(const experiment::ExperimentConfig& config) {
   if (!config.task.is<tasks::SyntheticTask>()) return false;
   // Rule out faults, and changes of the weights by which the shards are divided.
   if (config.faults.any() || !keeps_weights(config)) return false;
-  // Rule out what makes the first round special: miners with their own clocks, compressed downloads (the first one is
-  // the whole model), and TCP.
+  // Rule out what makes the first round special: miners with their own clocks, and compressed downloads (the first one
+  // is the whole model). TCP does not, because each connection begins with the window of a usual round.
   if (config.exchange.has_own_clocks() || config.exchange.compresses_downloads()) return false;
-  const bool uses_tcp = config.network.make()->tcp() != nullptr;
-  return !uses_tcp && !has_random_draws(config);
+  // A coordinator that needs time for each message begins with another miner in each round.
+  if (config.protocol.message_time_s.value_or(0) > 0) return false;
+  return !has_random_draws(config);
 }
 
 }  // namespace stakemine::study
