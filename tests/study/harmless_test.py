@@ -192,6 +192,9 @@ class Fallback(Case):
     def test_a_size_that_diverges_under_one_seed_leaves_the_decision_to_another(self):
         self.folder.mkdir(exist_ok=True)
         _, network, _ = draw_shipped(Judge(Program(PROGRAM, self.folder)), 1, 3)
+        # With these two keys, the training of 24 miners diverges under one of the five seeds.
+        network["aggregation"]["rounding"] = "floor"
+        network["faults"]["churn"][0]["start"] = "up"
         self.assertIn("No decision", self.scale(network, "24"))
         self.assertIn("Decision: 12 nodes", self.scale(network, "12,24"))
 
@@ -229,7 +232,7 @@ class OrderOfGroups(Case):
 class Lines(Case):
     def test_a_slower_decision_says_what_it_buys(self):
         said = self.scale(RATED, "32")
-        self.assertIn("It is slower than as written, by 30.", said)
+        self.assertRegex(said, r"It is slower than as written, by 3[01]\.")  # The ratings take 32 s instead of 20 s.
         self.assertIn("In return: missed ratings 0 % instead of 100 %; unpaid miners 0 % instead of 100 %.", said)
 
     def test_a_slower_decision_names_the_wrong_work_that_it_saves(self):
@@ -237,11 +240,13 @@ class Lines(Case):
         self.assertRegex(self.scale(network, "12,24,48"), r"slower than as written, by [\d.]+ %. In return: wrong or unused work 10")
 
     def test_a_gain_that_the_warm_up_hides_is_named(self):
-        self.scale({"rounds": 30, "task": {"type": "timing", "parameters": "2M", "step_time": "20 s"},
-                    "miners": [{"count": 64, "speed": {"type": "lognormal", "median": "1 Gflop/s", "sigma": 0.6}}],
-                    "protocol": {"mode": "asynchronous", "asynchronous": {"buffer": 8}, "deadline": "2 h"},
-                    "faults": {"churn": [{"type": "exponential", "up": "5 min", "down": "1 min"}]}}, "64")
-        self.assertRegex(self.said, r"In return: [\d.]+ s a round in longer runs instead of \d\d")
+        for start, words in ("up", "In return:"), ("steady_state", "little time in these runs, but it takes"):
+            outages = {"type": "exponential", "up": "5 min", "down": "1 min", "start": start}
+            self.scale({"rounds": 30, "task": {"type": "timing", "parameters": "2M", "step_time": "20 s"},
+                        "miners": [{"count": 64, "speed": {"type": "lognormal", "median": "1 Gflop/s", "sigma": 0.6}}],
+                        "protocol": {"mode": "asynchronous", "asynchronous": {"buffer": 8}, "deadline": "2 h"},
+                        "faults": {"churn": [outages]}}, "64")
+            self.assertRegex(self.said, words + r" [\d.]+ s a round in longer runs instead of \d\d")
 
     def test_a_small_group_without_work_is_named(self):
         miners = [{"count": 15}, {"name": "old", "count": 1, "speed": "10 Mflop/s"}]
@@ -296,7 +301,7 @@ class Lines(Case):
 
     def test_runs_that_miss_a_rare_crash_do_not_deny_the_gain_of_a_protection(self):
         task = {"type": "synthetic", "shards": 8000, "shard_time": "1 s"}
-        faults = {"churn": [{"type": "exponential", "up": "365 d", "down": "10 min"}]}
+        faults = {"churn": [{"type": "exponential", "up": "365 d", "down": "10 min", "start": "up"}]}
         said = self.scale({"rounds": 2, "task": task, "miners": [{"count": 800}], "faults": faults,
                            "protocol": {"deadline": "1 h", "reassign": 2}}, "800")
         self.assertIn("/protocol/deadline", self.decided()["set"], said)

@@ -78,14 +78,28 @@ std::optional<double> written_long_run_s(const ScaleReport& report, const Decisi
   return size->long_run->differing_value("round_s");
 }
 
+// Returns the gain of a line that a warm-up hides; empty if it has none.
+Clause gain_in_longer_runs(const ScaleReport& report, const DecisionLine& line) {
+  const double later_s = line.long_run_s.value_or(line.design.time_s);
+  const std::optional<double> written_later_s = written_long_run_s(report, line);
+  if (line.longer == nullptr || !written_later_s) return {};
+  if (*written_later_s <= (1 + study::kNotableDrift) * later_s) return {};
+  return say("{} a round in longer runs instead of {}", decided_time(report, later_s),
+             decided_time(report, *written_later_s));
+}
+
+// A small gain does not explain a change whose real gain shows only in longer runs.
+Clause reason_with_small_gain(const ScaleReport& report, const DecisionLine& line, double written_s) {
+  if (written_s > (1 + study::kNotableDrift) * line.design.time_s) return {};
+  const Clause gain = gain_in_longer_runs(report, line);
+  if (gain.empty()) return {};
+  return say("It saves little time in these runs, but it takes {}.", gain);
+}
+
 std::vector<Clause> benefits_of_line(const ScaleReport& report, const DecisionLine& line,
                                      const study::CurvePoint& written) {
   std::vector<Clause> benefits;
-  const double later_s = line.long_run_s.value_or(line.design.time_s);
-  const std::optional<double> written_later_s = written_long_run_s(report, line);
-  if (line.longer != nullptr && written_later_s > (1 + study::kNotableDrift) * later_s)
-    benefits.push_back(say("{} a round in longer runs instead of {}", decided_time(report, later_s),
-                           decided_time(report, *written_later_s)));
+  if (const Clause gain = gain_in_longer_runs(report, line); !gain.empty()) benefits.push_back(gain);
   if (!report.target && written.throughput > 0 && line.throughput > (1 + study::kLeastDifference) * written.throughput)
     benefits.push_back(say("{} the useful work in a second", factor_text(line.throughput / written.throughput)));
   if (written.lost_work > line.design.lost_work_share)
@@ -139,8 +153,10 @@ std::vector<Clause> side_effects_of_line(const ScaleReport& report, const Decisi
 // Under faults, the search prefers retries even if none of its runs needs them.
 Clause reason_without_gain(const ScaleReport& report, const DecisionLine& line) {
   const study::DecidedDesign& design = line.design;
-  if (!line.as_written || line.as_written->time_s > (1 + study::kLeastDifference) * design.time_s) return {};
+  if (!line.as_written) return {};
   const study::CurvePoint& written = *line.as_written;
+  const bool saves_time = written.time_s > (1 + study::kLeastDifference) * design.time_s;
+  if (saves_time) return reason_with_small_gain(report, line, written.time_s);
   const bool is_slower = design.time_s > (1 + study::kLeastDifference) * written.time_s;
   Clause fact =
       design.set.size() == 1 ? "The change saves no time in these runs" : "The changes save no time in these runs";

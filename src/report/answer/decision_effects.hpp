@@ -21,7 +21,7 @@ namespace stakemine::report {
 
 /// Returns a sentence for the harms of a line, and one for each of its new warnings. Some may be empty.
 [[nodiscard]] std::vector<Clause> side_effects_of_line(const ScaleReport& report, const study::DecisionLine& line);
-/// Says what the changes of a line buy; it is empty if they save time.
+/// Says what the changes of a line buy; it is empty if the time that they save explains them.
 [[nodiscard]] Clause reason_without_gain(const ScaleReport& report, const study::DecisionLine& line);
 
 }  // namespace stakemine::report
