@@ -174,7 +174,7 @@ class Release:
             self.assert_same_cells(before, now)
         except AssertionError:
             self.assertFalse(self.has_same_version, "a result has changed; raise the version of results")
-            columns = [column for column in before[0] if column != "digest"]
+            columns = [column for column in before[0] if column != "digest" and column in now[0]]
             rows = [columns, *([row[column] for column in columns] for row in now)]
             file.write_text("".join(",".join(row) + "\n" for row in rows))
 
