@@ -194,20 +194,20 @@ constexpr Feature kBatchSize{"batch_size", "/task/training/batch_size",
                                return training_has<Averaging>(f, is_given) || training_has<Gradient>(f, is_given);
                              },
                              "use batch_share"};
-constexpr Feature kStepsOfBatches{
-    "local_steps with a batch_size", "/task/training/local_steps",
-    [](Of f) {
-      if (config::OpeningOldStudy::is_active()) return false;
-      return training_has<Averaging>(f, [](auto& options) { return options.local_steps && options.batch_size; });
-    },
-    R"(write "local_epochs": 1 instead, which grows with a chunk's rows)"};
-constexpr Feature kGradientOfBatch{
-    "the batch_size of a gradient", "/task/training/batch_size",
-    [](Of f) {
-      if (config::OpeningOldStudy::is_active()) return false;
-      return training_has<Gradient>(f, [](auto& options) { return options.batch_size.has_value(); });
-    },
-    R"(write a share of a chunk's rows instead, such as "batch_share": 0.1)"};
+constexpr Feature kStepsOfBatches{"local_steps with a batch_size", "/task/training/local_steps",
+                                  [](Of f) {
+                                    if (config::OpeningOldStudy::is_active()) return false;
+                                    return training_has<Averaging>(
+                                        f, [](auto& options) { return options.local_steps && options.batch_size; });
+                                  },
+                                  R"(write "local_epochs": 1 instead, which grows with a chunk's rows)"};
+constexpr Feature kGradientOfBatch{"the batch_size of a gradient", "/task/training/batch_size",
+                                   [](Of f) {
+                                     if (config::OpeningOldStudy::is_active()) return false;
+                                     return training_has<Gradient>(
+                                         f, [](auto& options) { return options.batch_size.has_value(); });
+                                   },
+                                   R"(write a share of a chunk's rows instead, such as "batch_share": 0.1)"};
 constexpr Feature kWorkerMomentum{
     "worker_momentum", "/task/training/worker_momentum",
     [](Of f) { return training_has<Gradient>(f, [](auto& options) { return options.worker_momentum > 0; }); },

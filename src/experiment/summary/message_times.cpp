@@ -10,7 +10,8 @@ double critical_time_s(const Summary& summary, protocol::WaitKind wait) {
   return summary.waits->times_s.at(static_cast<std::size_t>(wait));
 }
 
-double slowest_upload_Bps(const protocol::Population& population) {
+// Returns bytes per second.
+double slowest_upload_rate(const protocol::Population& population) {
   constexpr double kBitsOfByte = 8;
   const auto& upload_bps = population.upload_bps.empty() ? population.bandwidth_bps : population.upload_bps;
   return std::ranges::min(upload_bps) / kBitsOfByte;
@@ -26,7 +27,7 @@ double messages_in_sequence(const Network& network, const Summary& summary) {
 // The time of the results on links that they have to themselves, without their latency.
 double time_of_lone_results_s(const Network& network, const Summary& summary, double result_bytes) {
   const double upload_s = critical_time_s(summary, protocol::WaitKind::upload);
-  const double rate_Bps = slowest_upload_Bps(network.population);
+  const double rate_Bps = slowest_upload_rate(network.population);
   // The steps of an exchange among miners have many latencies, so only its bytes tell the time of sending.
   if (!network.config.exchange.is_hub() && !network.config.exchange.is_tree()) {
     const double bytes_of_miner = static_cast<double>(summary.bytes) / static_cast<double>(summary.miners);

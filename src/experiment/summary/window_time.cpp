@@ -36,8 +36,8 @@ double slowest_message_s(const Network& network, const Summary& summary, const n
   return seconds(slowest);
 }
 
-// Returns the rate of the slowest connection from a miner to the next one.
-double slowest_hop_Bps(const Network& network, const network::TcpConfig& tcp) {
+// Returns the rate of the slowest connection from a miner to the next one, in bytes per second.
+double slowest_hop_rate(const Network& network, const network::TcpConfig& tcp) {
   const protocol::Population& population = network.population;
   const std::vector<double>& upload_bps =
       population.upload_bps.empty() ? population.bandwidth_bps : population.upload_bps;
@@ -80,8 +80,8 @@ double time_of_window_s(const Network& network, const Summary& summary) {
   unlimited.max_window_bytes = network::kUnlimitedWindow_bytes;
   if (network.config.exchange.is_direct()) {
     const double bytes_of_miner = static_cast<double>(summary.bytes) / network.population.size();
-    const double sending_s = std::min(messages_s, bytes_of_miner / slowest_hop_Bps(network, usual));
-    return sending_s - bytes_of_miner / slowest_hop_Bps(network, unlimited);
+    const double sending_s = std::min(messages_s, bytes_of_miner / slowest_hop_rate(network, usual));
+    return sending_s - bytes_of_miner / slowest_hop_rate(network, unlimited);
   }
 
   // Far below the window, a message spends most of its time on the latency. This test spares building the links.
