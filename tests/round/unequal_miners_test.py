@@ -110,7 +110,8 @@ class Retries(unittest.TestCase):
     def test_what_would_miss_the_deadline_waits_for_the_next_request(self):
         miners = [{"name": "whale", "stake": 8}, {"count": 2}]
         result = run(miners, {"deadline": 250.5, "reassign": 2}, faults=DEAD_WHALE)
-        self.assertEqual([shards_sent_at(result, time_s) for time_s in (250.5, 500.5)], [[250, 250], [150, 150]])
+        # A share fills at most nine tenths of the deadline.
+        self.assertEqual([shards_sent_at(result, time_s) for time_s in (250.5, 475.5)], [[225, 225], [175, 175]])
         self.assertEqual(times_counted(result), {1: 1000})
 
     def test_idle_miners_help(self):
