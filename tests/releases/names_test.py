@@ -64,7 +64,7 @@ class Names(unittest.TestCase):
                 # for a straggler.
                 slow = {"speed": "100 flop/s", "slowdown": {"type": "lognormal", "sigma": 0.5}}
                 for folder, name, change in (
-                    ("run", "faults", {"protocol": {"deadline": "600 ms"}}),
+                    ("run", "faults", {"protocol": {"deadline": "600 ms", "verification": "audit"}}),
                     ("run", "faults", {"faults": {"loss": {"rate": "90 %"}}, "warnings": ["a guess"]}),
                     ("model", "model", {"miners": [{"count": 5}, slow]}),
                     ("validators", "validators", {"miners": [{"count": 5}, slow]}),
