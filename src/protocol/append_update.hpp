@@ -9,7 +9,7 @@
 
 namespace stakemine::protocol {
 
-/// How often an assignment with several updates carries the model.
+/// Says how often an assignment with several updates carries the model.
 enum class ModelCopies : std::uint8_t { one, for_each_update };
 
 /// Appends an update of this miner and these shards to the plan. It joins the last assignment if that has the same

@@ -90,7 +90,7 @@ struct CutTransfers {
   std::span<const VirtualTime> message_ends{};
   /// What the links have carried of all responses, taken or not; absent if the transport does not tell.
   std::optional<double> received_bytes{};
-  /// Of further copies of the messages to the targets. `unsent_bytes` includes what these copies have left unsent.
+  /// Counts the bytes of further copies of the messages to the targets. `unsent_bytes` includes their unsent part.
   double repeated_bytes = 0;
 };
 

@@ -12,8 +12,9 @@
 ///    as a change. A default that must fit the cell, such as TCP's window, is resolved in each cell. A printed command
 ///    writes the fixed values, so it gives the result of its cell.
 /// 5. A stored config repeats its run, and can be changed like the user's own file. A default that follows other keys
-///    is therefore a std::optional that stays absent, and a function gives its value where it is used. A folder of an
-///    earlier release gets the values that it ran with when it is read.
+///    is therefore a std::optional that stays absent, and a function gives its value where it is used. The few that
+///    reading fills in are marked by FieldOptions::is_assumed, and are not stored either. A folder of an earlier
+///    release gets the values that it ran with when it is read.
 /// 6. A key exists only if real systems differ in it. A behaviour that is simply wrong gets no key.
 #pragma once
 

@@ -42,7 +42,7 @@ std::uint64_t usual_clients(std::uint64_t miners, const protocol::Workload& work
   return clients ? std::clamp<std::uint64_t>(clients->among(miners), 1, miners) : miners;
 }
 
-// How long a miner waits on average until it is drawn again, if the clients change after `turn_s`.
+// Returns how long a miner waits on average until it is drawn again, if the clients change after `turn_s`.
 double usual_rest_s(std::uint64_t miners, const protocol::Workload& workload, double turn_s) {
   constexpr double kLongestTurn_s = 1e6;  // It keeps the rest finite.
   const double turns = static_cast<double>(miners) / static_cast<double>(usual_clients(miners, workload));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What a task's "step_time" or "shard_time" becomes on the miners of a run.
+/// Converts a task's "step_time" or "shard_time" into the time on the median miner of a run.
 #pragma once
 
 #include "experiment/run/network_run.hpp"

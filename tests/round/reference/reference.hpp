@@ -130,7 +130,7 @@ void end_calls(const Calls& calls, const std::string& outcome);
 using LostRange = std::pair<const Node*, Range>;
 /// The ranges that a request gives to each miner.
 using Assignments = std::map<const Node*, std::vector<Range>>;
-/// What the coordinator knows of a miner that may get a retry.
+/// Holds what the coordinator knows of a miner that may get a retry.
 struct Helper {
   const Node* miner = nullptr;
   std::uint64_t allocation = 0;  ///< its own shards in this round

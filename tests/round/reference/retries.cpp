@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// How a retry divides the lost shards (docs/network/faults.md, src/protocol/dispatch/extra_work.hpp).
+// Divides the lost shards of a retry (docs/network/faults.md, src/protocol/dispatch/extra_work.hpp).
 #include "round/reference/reference.hpp"
 
 #include <cmath>
