@@ -298,7 +298,7 @@ PYBIND11_MODULE(_core, module) {
   module.def("count_miners", &count_miners);
   module.def("files_of", &files_of);
   module.def("config_text",
-             [](const std::string& file) { return config::to_json(experiment::parse_config_file(file)); });
+             [](const std::string& file) { return config::to_json(experiment::parse_migrated_config(file)); });
   module.def("find_config", [](const std::string& name, const std::string& installed) {
     return config::find_config(name, config::shipped_folder(installed));
   });

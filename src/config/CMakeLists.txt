@@ -17,7 +17,7 @@ stakemine_module(NAME config
     graph/dictionary_edges.cpp table/column_roles.cpp table/task_times.cpp table/log_formats.cpp
     spellings.cpp table/nextflow_records.cpp table/slurm_rows.cpp
     table/processor_count.cpp table/split_time.cpp table/unanswered_pings.cpp
-    field_places.cpp key_hints.cpp key_places.cpp member_calls.cpp unlisted_choices.cpp
+    field_places.cpp key_hints.cpp key_places.cpp member_calls.cpp member_defaults.cpp unlisted_choices.cpp
   DEPENDS core
   PRIVATE_LIBRARIES nlohmann_json::nlohmann_json fmt::fmt ZLIB::ZLIB)
 

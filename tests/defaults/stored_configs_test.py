@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A stored config repeats its run, and can be changed like the user's own file."""
 
+import csv
 import json
 import subprocess
 import sys
@@ -46,6 +47,12 @@ CHANGES = {
         HELD | {"task": HELD["task"] | {"training": CLIENTS}, "miners": [{"count": 6, "stake": 4}, {"count": 6}]},
         ["/task/training/client_sampling=stake"],
     ),
+    "type without an option": (HELD | {"aggregation": "trimmed_mean"}, ["/aggregation/type=bulyan"]),
+    "type of training": (HELD, ["/task/training/type=federated_averaging"]),
+    "type with another default": (
+        JOB | {"protocol": {"verification": "majority"}},
+        ["/protocol/verification/type=adaptive"],
+    ),
     "hostile share": (HELD | {"aggregation": "bulyan"}, ["/miners/0/count=2"]),
 }
 
@@ -70,6 +77,19 @@ class StoredConfigs(unittest.TestCase):
                     changed = self.result("own.json", "out", "--set", change)
                     self.assertNotEqual(changed[1:], plain[1:], change)
                     self.assertEqual(self.result("stored/config.json", "out", "--set", change), changed, change)
+
+    def test_a_sweep_of_a_type_takes_a_stored_config_like_the_users_file(self):
+        def table(base):
+            axis = {"pointer": "/protocol/verification/type", "values": ["majority", "adaptive"]}
+            (self.folder / "sweep.json").write_text(json.dumps({"base": base, "axes": [axis], "repetitions": 1}))
+            command = [PROGRAM, "sweep", "sweep.json", "--out", "cells", "--force", "--quiet"]
+            subprocess.run(command, cwd=self.folder, capture_output=True, check=True)
+            with (self.folder / "cells" / "sweep.csv").open() as rows:
+                return [row["digest"] for row in csv.DictReader(rows)]
+
+        (self.folder / "own.json").write_text(json.dumps(JOB | {"protocol": {"verification": "majority"}}))
+        self.result("own.json", "stored")
+        self.assertEqual(table("stored/config.json"), table("own.json"))
 
 
 if __name__ == "__main__":

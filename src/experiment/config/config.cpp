@@ -181,8 +181,12 @@ ExperimentConfig read_with(const std::string& name, const std::string& directory
   return config;
 }
 
-ExperimentConfig read_old_config(const std::string& file, const std::vector<config::Override>& overrides,
-                                 SectionCheck check) {
+bool changes_a_type(const std::vector<config::Override>& overrides) {
+  return std::ranges::any_of(overrides, [](const config::Override& change) { return change.path.back() == "type"; });
+}
+
+ExperimentConfig read_stored_config(const std::string& file, const std::vector<config::Override>& overrides,
+                                    SectionCheck check) {
   const std::string text = config::to_json(parse_config_file(file), config::Layout::indented);
   try {
     return read_config_text(text, file, std::filesystem::path{file}.parent_path(), overrides, check);
@@ -332,7 +336,8 @@ std::uint64_t ExperimentConfig::members_of(std::string_view group) const {
 
 ExperimentConfig read_config(const std::string& file, const std::vector<config::Override>& overrides,
                              SectionCheck check) {
-  if (has_old_defaults(file)) return read_old_config(file, overrides, check);
+  if (has_old_defaults(file) || (changes_a_type(overrides) && is_stored_file(file)))
+    return read_stored_config(file, overrides, check);
   const auto read_changed = [&](const std::vector<config::Override>& changes, bool& can_repeat) {
     const auto read = [&](ExperimentConfig& config, config::Reader& reader) {
       config::read_document_file(file, changes, ExperimentConfig::description(), &config, reader);

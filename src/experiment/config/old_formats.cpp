@@ -4,13 +4,16 @@
 #include "stakemine/config/changes.hpp"
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/experiment/config.hpp"
 
+#include "config/member_defaults.hpp"
 #include "config/spellings.hpp"
 
 #include <algorithm>
 #include <array>
 #include <filesystem>
 #include <initializer_list>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -176,6 +179,34 @@ void migrate_group(const JsonPlace& group) {
   for (const char* const column : kColumnsOfTable) table.assume(column, nullptr);
 }
 
+bool lists_file(const config::Value& manifest, const std::string& name) {
+  if (const config::Value* const release = manifest.find("version"); release != nullptr && release->is_string())
+    if (release->string() == "0.1.0")  // It listed no files.
+      return name == "config.json" || name == "sweep.json";
+  const config::Value* const files = manifest.find("files");
+  if (files == nullptr || !files->is_array()) return false;
+  return std::ranges::any_of(files->array(), [&](const config::Value& entry) {
+    const config::Value* const listed = entry.find("file");
+    return listed != nullptr && listed->is_string() && listed->string() == name;
+  });
+}
+
+// Returns the version of results of the release that has stored the file; nothing for a user's own file.
+std::optional<std::uint64_t> results_version_of_file(const std::string& file) try {
+  constexpr std::uint64_t kBeforeVersions = 0;
+  const std::filesystem::path path{file};
+  const std::filesystem::path beside = path.parent_path() / "manifest.json";
+  if (std::error_code ignored; !is_regular_file(beside, ignored)) return std::nullopt;
+  const config::Value manifest = config::parse_json_file(beside);
+  if (!lists_file(manifest, path.filename())) return std::nullopt;
+  const config::Value* const version = manifest.find("results_version");  // Releases before 0.3.0 stored none.
+  if (version == nullptr) return kBeforeVersions;
+  if (!version->is_unsigned_integer()) return std::nullopt;
+  return version->unsigned_integer();
+} catch (const UserError&) {  // Another program's manifest need not be JSON.
+  return std::nullopt;
+}
+
 }  // namespace
 
 bool had_old_defaults(std::uint64_t results_version) {
@@ -183,25 +214,13 @@ bool had_old_defaults(std::uint64_t results_version) {
   return results_version < kFirstResultsWithNewDefaults;
 }
 
-bool has_old_defaults(const std::string& file) try {
-  const std::filesystem::path path{file};
-  const std::filesystem::path beside = path.parent_path() / "manifest.json";
-  if (std::error_code ignored; !is_regular_file(beside, ignored)) return false;
-  const config::Value manifest = config::parse_json_file(beside);
-  if (const config::Value* const release = manifest.find("version"); release != nullptr && release->is_string())
-    if (release->string() == "0.1.0")  // It listed no files.
-      return path.filename() == "config.json" || path.filename() == "sweep.json";
-  const config::Value* const files = manifest.find("files");
-  if (files == nullptr || !files->is_array()) return false;
-  const bool is_listed = std::ranges::any_of(files->array(), [&](const config::Value& entry) {
-    const config::Value* const name = entry.find("file");
-    return name != nullptr && name->is_string() && name->string() == path.filename();
-  });
-  const config::Value* const version = manifest.find("results_version");  // 0.2.0 stored none.
-  if (!is_listed || version == nullptr) return is_listed;
-  return version->is_unsigned_integer() && had_old_defaults(version->unsigned_integer());
-} catch (const UserError&) {  // Another program's manifest need not be JSON.
-  return false;
+bool is_stored_file(const std::string& file) {
+  return results_version_of_file(file).has_value();
+}
+
+bool has_old_defaults(const std::string& file) {
+  const std::optional<std::uint64_t> version = results_version_of_file(file);
+  return version && had_old_defaults(*version);
 }
 
 config::Value with_old_defaults(config::Value document) {
@@ -220,9 +239,17 @@ config::Value with_old_defaults(config::Value document) {
   return document;
 }
 
-config::Value parse_config_file(const std::string& file) {
+config::Value parse_migrated_config(const std::string& file) {
   config::Value document = config::parse_json_file(file);
   return has_old_defaults(file) ? with_old_defaults(std::move(document)) : document;
+}
+
+config::Value parse_config_file(const std::string& file) {
+  config::Value document = parse_migrated_config(file);
+  // The stored base of a sweep is the user's own text, and not a resolved config.
+  if (is_stored_file(file) && std::filesystem::path{file}.filename() != "stored-base.json")
+    config::omit_member_defaults(ExperimentConfig::description(), document);
+  return document;
 }
 
 bool has_new_default(std::string_view pointer) {

@@ -13,7 +13,10 @@ namespace stakemine::experiment {
 /// Whether the release with this version of results had the old defaults.
 [[nodiscard]] bool had_old_defaults(std::uint64_t results_version);
 
-/// Whether such a release has stored this file. A config has no version, so the manifest beside it must list it.
+/// Whether the manifest beside the file lists it.
+[[nodiscard]] bool is_stored_file(const std::string& file);
+
+/// Whether a release with the old defaults has stored this file. A config has no version, so its manifest decides.
 [[nodiscard]] bool has_old_defaults(const std::string& file);
 
 /// Writes the old value of each default that has changed, and removes the keys that are gone.
@@ -21,6 +24,10 @@ namespace stakemine::experiment {
 [[nodiscard]] config::Value with_old_defaults(config::Value document);
 
 /// Parses the config of a network, and migrates it if it has the old defaults. \throws UserError
+[[nodiscard]] config::Value parse_migrated_config(const std::string& file);
+
+/// Does the same for a config that will be changed. A stored config loses the default options of its types, so that a
+/// change can choose another type. \throws UserError
 [[nodiscard]] config::Value parse_config_file(const std::string& file);
 
 /// Whether with_old_defaults() may write this field, or a section that contains it.

@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+/// A resolved document has all options of each chosen "type". They would not suit another type, which may lack them or
+/// have other defaults.
+#pragma once
+
+#include "stakemine/config/forward.hpp"
+#include "stakemine/config/value.hpp"
+
+namespace stakemine::config {
+
+/// Removes the options of the chosen types that have their default values, at every depth of the section.
+void omit_member_defaults(const ObjectDescription& description, Value& section);
+
+}  // namespace stakemine::config
