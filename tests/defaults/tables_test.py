@@ -48,6 +48,23 @@ class ColumnsNamedLikeKeys(DataCase):
         self.assertIn('"speed": {"column": "speed", "unit": "Gflop/s"}', self.refusal(listed()))
         self.run_config(listed(speed={"column": "speed", "unit": "Gflop/s"}))
 
+    def test_a_column_with_a_similar_name_is_not_dropped_in_silence(self):
+        def printed(**table):
+            return " ".join(self.command("run", self.write_config(listed(**table))).stderr.split())
+
+        cases = (
+            ("Total Stake", "stake", "Total Stake"),
+            ("GPU TFLOPS", "speed", "GPU TFLOPS"),
+            ("ping_ms", "latency", "ping_ms"),
+            ("count", "count_column", "count"),
+            ("cores", "speed", None),
+        )
+        for column, key, value in cases:
+            with self.subTest(column):
+                self.write("nodes.csv", f"name,{column}", "a,8", "b,2")
+                self.assertIn(f'"{key}": "{column}" to read it', printed())
+                self.assertNotIn("is not read", printed(**{key: value}))
+
     def test_inspect_leaves_out_a_column_that_it_does_not_use(self):
         self.write("nodes.csv", "name,stake,speed,confirmed", "a,9,100 Mbit/s,yes", "b,1,50 Mbit/s,no")
         self.run_config(json.loads(self.command("inspect", "nodes.csv").stdout))

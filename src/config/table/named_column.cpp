@@ -5,9 +5,13 @@
 #include "stakemine/config/table_units.hpp"
 #include "stakemine/core/error.hpp"
 
+#include "config/table/column_roles.hpp"
 #include "config/table/quantity_cells.hpp"
 
+#include <algorithm>
+#include <array>
 #include <cstddef>
+#include <utility>
 
 #include <fmt/core.h>
 
@@ -53,6 +57,21 @@ std::optional<std::string> column_named_like(const TableReader& table, std::stri
                     R"("unit": "{3}"}}, or write "{2}": null to leave the column unread)",
                     table.path(), shown, key, usual_unit_of_nodes(dimension)));
   return names.front();
+}
+
+std::vector<SimilarColumn> columns_similar_to_keys(const TableReader& table) {
+  using KeyRole = std::pair<std::string_view, ColumnRole>;
+  constexpr std::array kRoles{KeyRole{"stake", ColumnRole::stake},     KeyRole{"speed", ColumnRole::speed},
+                              KeyRole{"speed", ColumnRole::gpus},      KeyRole{"speed", ColumnRole::cores},
+                              KeyRole{"latency", ColumnRole::latency}, KeyRole{"bandwidth", ColumnRole::bandwidth},
+                              KeyRole{"upload", ColumnRole::upload},   KeyRole{"download", ColumnRole::download}};
+  std::vector<SimilarColumn> similar;
+  for (const auto& [key, role] : kRoles) {
+    const std::optional<std::size_t> column = column_for(table.header(), role);
+    if (!column || table.is_empty_column(*column)) continue;
+    if (std::ranges::count(similar, key, &SimilarColumn::key) == 0) similar.push_back({key, table.header()[*column]});
+  }
+  return similar;
 }
 
 }  // namespace stakemine::config

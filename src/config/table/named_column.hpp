@@ -21,4 +21,13 @@ namespace stakemine::config {
 [[nodiscard]] std::optional<std::string> column_named_like(const TableReader& table, std::string_view key,
                                                            Dimension dimension);
 
+/// A column whose name suggests a key of a table of nodes, as "Total Stake" suggests "stake".
+struct SimilarColumn {
+  std::string_view key;
+  std::string name;
+};
+
+/// Returns the most likely such column for each key that has one.
+[[nodiscard]] std::vector<SimilarColumn> columns_similar_to_keys(const TableReader& table);
+
 }  // namespace stakemine::config

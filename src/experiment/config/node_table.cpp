@@ -7,13 +7,12 @@
 
 #include "config/old_names.hpp"
 #include "config/struct_walk.hpp"
-#include "config/table/named_column.hpp"
 #include "config/table/row_filter.hpp"
 #include "config/written_paths.hpp"
+#include "experiment/config/group_columns.hpp"
 #include "experiment/config/repeated_names.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -23,14 +22,6 @@
 
 namespace stakemine::experiment {
 namespace {
-
-using NodeColumn = std::pair<const char*, std::optional<config::Value> NodeTable::*>;
-constexpr std::array kNodeColumns{
-    NodeColumn{"stake", &NodeTable::stake},         NodeColumn{"speed", &NodeTable::speed},
-    NodeColumn{"latency", &NodeTable::latency},     NodeColumn{"bandwidth", &NodeTable::bandwidth},
-    NodeColumn{"upload", &NodeTable::upload},       NodeColumn{"download", &NodeTable::download},
-    NodeColumn{"work_cost", &NodeTable::work_cost}, NodeColumn{"capacity", &NodeTable::capacity},
-    NodeColumn{"confirmed", &NodeTable::confirmed}};
 
 config::TableReader open_node_table(const NodeTable& nodes) {
   if (!config::FileStamp::of(nodes.path.path).is_regular)
@@ -81,79 +72,6 @@ void read_names_and_places(config::TableReader& table, NodeTable& nodes) {
     warn_of_input(table.path(), fmt::format("{} of {} rows have no place, so the network places them: {}",
                                             unplaced.size(), taken_rows, unplaced.text()));
 }
-
-// The distribution that reads a column of the table.
-config::Value distribution_of_column(const config::Value& column, const config::Value& table) {
-  config::Value distribution = column.is_object() ? column : config::Value::make_object({{"column", column}});
-  distribution.line = column.line;
-  const config::Value* const draw = table.find("draw");
-  if (distribution.find("type") == nullptr)
-    distribution.set("type", draw != nullptr && draw->boolean() ? "empirical" : "csv");
-  for (const char* key : {"path", "format", "where", "distinct", "count_column"})
-    if (const config::Value* const value = table.find(key); value != nullptr && distribution.find(key) == nullptr)
-      distribution.set(key, *value);
-  return distribution;
-}
-
-// Reads the quantities of a group from the columns of its table.
-class GroupColumns {
- public:
-  GroupColumns(const config::ObjectDescription& description, void* group, const config::Value& document,
-               NodeTable& nodes, config::Reader& reader)
-      : description_(description), group_(group), document_(document), nodes_(nodes), reader_(reader) {}
-
-  void read_written(const char* key, const config::Value& column) {
-    if (column.is_null()) return;
-    const config::Field* const field = description_.find(key);
-    if (field == nullptr) {
-      reader_.error(column, "is only for miners; remove it");
-    } else if (column.find("path") != nullptr || column.find("where") != nullptr) {
-      reader_.error(column, R"(would have other rows than its table; move "path" and "where" to the table)");
-    } else if (column.find("distinct") != nullptr || column.find("count_column") != nullptr) {
-      reader_.error(column, R"(would have other rows than its table; move "distinct" and "count_column" to the table)");
-    } else if (document_.find(key) != nullptr) {
-      note_input(nodes_.path.path, fmt::format(R"(a group's own "{}" replaces the column of its table)", key));
-    } else {
-      read_column(*field, column);
-    }
-  }
-
-  // Reads the column that is named like the key, if the table has one.
-  void read_by_name(const char* key, const config::TableReader& table) {
-    const config::Field* const field = description_.find(key);
-    if (field == nullptr || document_.find(key) != nullptr) return;
-    const std::size_t errors = reader_.error_count();
-    try {
-      const std::optional<std::string> name = column_named_like(table, key, field->options().dimension);
-      if (!name) return;
-      config::Value column{*name};
-      column.line = written().line;
-      read_column(*field, column);
-    } catch (const UserError& error) {
-      reader_.error(written(), error.lines().front());
-      return;
-    }
-    if (reader_.error_count() > errors)
-      reader_.error(written(),
-                    fmt::format(R"(is read because of the column's name; "{}": null leaves it unread)", key));
-  }
-
- private:
-  [[nodiscard]] const config::Value& written() const { return *document_.find("table"); }
-
-  void read_column(const config::Field& field, const config::Value& column) {
-    field.read(group_, distribution_of_column(column, written()), reader_);
-    config::ValueBuilder resolved;
-    field.write(group_, resolved);
-    nodes_.derived[field.name()] = config::to_json(resolved.take());
-  }
-
-  const config::ObjectDescription& description_;
-  void* group_;
-  const config::Value& document_;
-  NodeTable& nodes_;
-  config::Reader& reader_;
-};
 
 // A resolved config writes no null for a text, so an empty name stands for it.
 void keep_null_as_empty(const config::Value& table, std::string_view key, std::optional<std::string>& column) {
@@ -230,16 +148,7 @@ std::shared_ptr<const NodeTable> read_node_table(const config::ObjectDescription
     reader.error(*written, error.lines().front());
     return nullptr;
   }
-  GroupColumns columns{description, group, document, *table, reader};
-  for (const auto& [key, member] : kNodeColumns) {
-    if (reader.error_count() > errors) break;
-    const auto in_column = reader.enter(key);
-    if (const std::optional<config::Value>& column = (*table).*member) {
-      columns.read_written(key, *column);
-    } else {
-      columns.read_by_name(key, *file);
-    }
-  }
+  read_group_columns(description, group, document, *table, *file, reader);
   if (document.find("count") == nullptr) table->derived["count"] = std::to_string(table->rows);
   return reader.error_count() == errors ? table : nullptr;
 }

@@ -66,6 +66,8 @@ class MinerProposal {
   // A table reads the columns that are named like its keys, so the proposal states only where it differs from that.
   void write_only_exceptions() {
     using config::Dimension;
+    for (const config::SimilarColumn& column : config::columns_similar_to_keys(table_))
+      if (made_.table.find(column.key) == nullptr) made_.table.set(column.key, config::Value{});
     for (const char* key : {"stake", "work_cost", "capacity", "confirmed", "place"})
       write_exception(key, Dimension::none);
     for (const char* key : {"bandwidth", "upload", "download"}) write_exception(key, Dimension::bandwidth);
