@@ -101,6 +101,15 @@ class Studies(unittest.TestCase):
         self.assertEqual(sweep(["hub"])[0], sweep(["hub"], notice_leave=True)[0])
         self.assertNotEqual(digests[0], sweep(["hub"])[0][0])
 
+    def test_a_cell_is_not_as_in_the_config_if_the_sweep_has_turned_a_switch_off(self) -> None:
+        def printed(**protocol: object) -> str:
+            base = PLAIN | {"faults": LEAVES, "protocol": {"deadline": "60 s", **protocol}}
+            slow_tree = TREE | {"bandwidth": "10 Mbit/s"}
+            return self.sweep(base, [axis("/exchange", "hub", slow_tree)], metrics=["useful_shards"])[2]
+
+        self.assertIn("as in the config", printed(notice_leave=False))
+        self.assertNotIn("as in the config", printed())
+
     def test_printed_commands_and_kept_configs_repeat_their_cells(self) -> None:
         base = PLAIN | {"faults": LEAVES, "protocol": AUDITS | {"deadline": "60 s"}}
         digests, out, _ = self.sweep(base, [HUBS, SPEEDS, axis("/exchange", "hub", "tree")], keep_runs="all")

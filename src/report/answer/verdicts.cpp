@@ -7,6 +7,7 @@
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "experiment/config/fixed_defaults.hpp"
 #include "report/answer/choice.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/table.hpp"
@@ -104,8 +105,11 @@ std::string work_rule() {
 
 std::string as_in_config(const study::Sweep& sweep, const std::vector<config::Override>& changes) {
   try {
-    const std::string base = experiment::resolved_text(sweep.config_with({}));
-    return base == experiment::resolved_text(sweep.config_with(changes)) ? " (as in the config)" : "";
+    const experiment::ExperimentConfig base = sweep.config_with({});
+    if (experiment::is_fixed(base, experiment::kNoticeLeaveKey)) return {};  // The config itself notices goodbyes.
+    return experiment::resolved_text(base) == experiment::resolved_text(sweep.config_with(changes))
+               ? " (as in the config)"
+               : "";
   } catch (const UserError&) {  // The base may be valid only together with the axes.
     return {};
   }

@@ -25,7 +25,7 @@
 #include <string>
 #include <utility>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace stakemine::report {
 namespace {
@@ -36,9 +36,8 @@ class IncentivesFindings {
   explicit IncentivesFindings(const StudyJobOptions& options) : options_(&options) {}
 
   void fixed(const std::vector<std::string>& values) const {
-    std::string list;
-    for (const std::string& value : values) list += (list.empty() ? "" : ", ") + value;
-    if (!list.empty()) pass_on(labelled_lines("fixed", "defaults for all runs: " + list));
+    if (values.empty()) return;
+    pass_on(labelled_lines("fixed", fmt::format("defaults for all runs: {}", fmt::join(values, ", "))));
   }
 
   // Passes on what is certain before the table of deviations is.
