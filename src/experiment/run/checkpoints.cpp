@@ -82,12 +82,23 @@ std::string checksum_line(std::string_view text, std::string_view more) {
   return fmt::format("{:016x}\n", hash_bytes(std::as_bytes(std::span{more.data(), more.size()}), first));
 }
 
-bool is_checkpoint(std::string_view name) {
-  return name.ends_with("-0.checkpoint") || name.ends_with("-1.checkpoint");
+bool is_saved_state(const fs::path& file) {
+  const std::string name = file.filename().string();
+  if (!name.ends_with("-0.checkpoint") && !name.ends_with("-1.checkpoint")) return false;
+  if (std::error_code ignored; !fs::is_regular_file(file, ignored)) return false;
+  std::string mark(kCheckpointMark.size(), ' ');
+  std::ifstream{file, std::ios::binary}.read(mark.data(), static_cast<std::streamsize>(mark.size()));
+  return mark == kCheckpointMark;
+}
+
+// Only the main run has fixed names. The content tells the checkpoints of baselines from the files of the user.
+bool is_checkpoint(const fs::path& file) {
+  return file.filename() == "run-0.checkpoint" || file.filename() == "run-1.checkpoint" || is_saved_state(file);
 }
 
 bool is_auxiliary_file(std::string_view name) {
-  return name.ends_with(".checkpoint.partial") || name.ends_with(".rounds") || name == "run.history";
+  return name.ends_with("-0.checkpoint.partial") || name.ends_with("-1.checkpoint.partial") || name == "run.rounds" ||
+         name == "run.history";
 }
 
 UserError foreign_folder(const fs::path& folder) {
@@ -147,13 +158,6 @@ Checkpoints::Checkpoints(fs::path folder, std::string identity, double interval_
 
 void Checkpoints::adopt_unmarked(const fs::path& folder) {
   if (OwnedFolder::is_marked(folder) || has_other_owner(folder)) return;
-  const auto is_saved_state = [](const fs::path& file) {
-    std::error_code ignored;
-    if (!is_checkpoint(file.filename().string()) || !fs::is_regular_file(file, ignored)) return false;
-    std::string mark(kCheckpointMark.size(), ' ');
-    std::ifstream{file, std::ios::binary}.read(mark.data(), static_cast<std::streamsize>(mark.size()));
-    return mark == kCheckpointMark;
-  };
   std::error_code error;
   if (!fs::is_directory(fs::symlink_status(folder, error))) return;
   bool has_state = false;
@@ -166,7 +170,7 @@ bool Checkpoints::exist_in(const fs::path& folder) {
   if (!OwnedFolder::is_marked(folder)) return false;
   std::error_code error;
   for (fs::directory_iterator entry{folder, error}, end; !error && entry != end; entry.increment(error))
-    if (is_checkpoint(entry->path().filename().string())) return true;
+    if (is_checkpoint(entry->path())) return true;
   return false;
 }
 
@@ -237,7 +241,7 @@ std::string Checkpoints::describe_other_results() const {
   if (!exist_in(folder_)) return reason;
   for (fs::directory_iterator entry{folder_, error}, end; !error && entry != end; entry.increment(error)) {
     std::string line;
-    if (!is_checkpoint(entry->path().filename().string()) || !entry->is_regular_file(error) ||
+    if (!is_checkpoint(entry->path()) || !entry->is_regular_file(error) ||
         !std::getline(std::ifstream{entry->path(), std::ios::binary}, line) || line.size() <= kCheckpointMark.size())
       continue;
     try {
@@ -330,7 +334,7 @@ void Checkpoints::remove() {
   if (!OwnedFolder::is_marked(folder_)) return;
   if (!owned_.is_held() && owned_.claim(folder_) != OwnedFolder::Claim::taken) return;
   // The checkpoints are removed first, because they cannot be used without the other files.
-  owned_.remove_files(is_checkpoint);
+  owned_.remove_files([this](std::string_view name) { return is_checkpoint(folder_ / name); });
   if (!owned_.remove_files(is_auxiliary_file) && warn_)
     warn_(fmt::format("{}: was not removed, because it contains files that are not stakemine's", folder_.string()));
   owned_.release();
