@@ -57,7 +57,7 @@ def diff(left: Path, right: Path, *, events: bool = True) -> Diff:
 def report(folders: Path | Iterable[Path], *, out: Path | None = None, figures: Path | None = None) -> pathlib.Path:
     """Writes the page of one folder again, or a page that compares several runs, and returns its path.
 
-    out      the file of a comparison; default: comparison.html
+    out      the file of a comparison; default: the first free one of comparison.html, comparison-2.html, ...
     figures  a folder for each chart of the page as SVG, PDF, PNG and CSV, and each table as Markdown, LaTeX and CSV.
              This needs Chromium or Chrome
     """

@@ -120,6 +120,7 @@ stakemine_module(NAME report
     store/difference.cpp
     store/exported_files.cpp
     store/fill_folder.cpp
+    store/free_names.cpp
     store/graph_files.cpp
     store/history_file.cpp
     store/implied_defaults.cpp
@@ -151,6 +152,7 @@ stakemine_module(NAME report
     store/trace_miners.cpp
     store/unfinished_run.cpp
     store/waits_file.cpp
+    store/written_files.cpp
     text/advised_repairs.cpp
     text/closing_summary.cpp
     text/incentives_words.cpp

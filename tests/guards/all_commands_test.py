@@ -233,14 +233,14 @@ class AllCommands(ProgramTest):
         for command, name, user_command in (
             ("plan", "fails", "run"),
             ("plan FILE", "fails", "stress"),
-            ("sweep", "runs/cell-mine", "run"),
+            ("sweep", "runs/cell-7-seed-7", "run"),
         ):
             with self.subTest(command):
                 self.begin()
                 self.make(command)
                 self.make(user_command, "--force", out=f"out/{name}")
                 before = self.files()
-                for option in ["--force"] if command == "sweep" else ["--force", "--resume"]:
+                for option in ("--force", "--resume"):
                     self.assertIn(f"{name}: is yours", self.make(command, option, status=2).stderr)
                 self.assertEqual(self.files(), before)
 

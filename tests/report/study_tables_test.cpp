@@ -152,7 +152,7 @@ TEST(StudyDirectory, KeepsTheOldFileIfWritingFails) {
   std::filesystem::create_directory(folder.path() / "study" / "folder");
   EXPECT_THROW(directory.write("folder", [](std::ostream&) {}), UserError);
   EXPECT_EQ(ScratchFolder::names_in(folder.path() / "study"),
-            (std::set<std::string>{"a.csv", "folder", kJournalName, OwnedFolder::kMark}));
+            (std::set<std::string>{"a.csv", "folder", kJournalName, OwnedFolder::kMark, ".stakemine-written"}));
   directory.write("a.csv", [](std::ostream& out) { out << "two"; });
   EXPECT_EQ(file_text(folder.path() / "study" / "a.csv"), "two");
 }

@@ -253,13 +253,13 @@ class Files(Case):
             self.assertEqual(len(list(self.folder.glob("out/decision.old-*"))), number)
             self.assertEqual(self.read("out/decision.json")["miners"][0]["count"], self.decided()["nodes"])
 
-    def test_resume_keeps_a_decision_of_the_user_and_names_other_changed_files(self):
+    def test_resume_keeps_a_decision_of_the_user_and_an_edited_table(self):
         self.scale(FLEET, "10", "--no-advice")
         self.write("out/decision.json", "mine")
         self.write("out/fits.csv", self.text("out/fits.csv") + "my row\n")
         self.scale(FLEET, "10", "--no-advice", start="--resume")
         self.assertEqual(self.text("out/decision.old-1.json"), "mine")
-        self.assertIn("fits.csv: was changed after it was written", self.notes)
+        self.assertTrue(self.text("out/fits.old-1.csv").endswith("my row\n"))
 
     def test_resume_names_a_changed_config_beside_changed_sizes(self):
         self.scale(FLEET, "10", "--no-advice")

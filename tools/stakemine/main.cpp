@@ -180,7 +180,8 @@ void add_whatif(CLI::App& app, WhatIfArguments& arguments) {
   whatif.add_option("--set", arguments.sets, "Set one value of the config (null: its default); may be repeated")
       ->type_name("/POINTER=VALUE")
       ->allow_extra_args(false);
-  whatif.add_option("--out", arguments.out, "The file for the page (default: <config>-whatif.html)")->type_name("FILE");
+  whatif.add_option("--out", arguments.out, "The file for the page (default: <config>-whatif[-<k>].html)")
+      ->type_name("FILE");
 }
 
 void add_hub(CLI::App& app, HubArguments& arguments) {
@@ -303,7 +304,7 @@ void add_report(CLI::App& app, ReportArguments& report) {
   CLI::App* report_app =
       app.add_subcommand("report", "Create the page of a run or study again, or compare several runs or scaling studies.");
   report_app->add_option("directories", report.directories, "Folders with results")->required()->type_name("DIR...");
-  report_app->add_option("--out", report.out, "File for a comparison (default: comparison.html)")
+  report_app->add_option("--out", report.out, "File for a comparison (default: comparison[-<k>].html)")
       ->type_name("FILE");
   report_app->add_option("--figures", report.figures, "Folder for all charts and tables as files (needs Chromium)")
       ->type_name("DIR");

@@ -3,8 +3,9 @@
 #include "stakemine/config/table_reader.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/report/prediction.hpp"
-#include "stakemine/report/study_directory.hpp"
 #include "stakemine/terminal.hpp"
+
+#include "report/store/free_names.hpp"
 
 #include <filesystem>
 #include <system_error>
@@ -35,7 +36,8 @@ int predict_command(const PredictArguments& arguments) {
     report::write_predictions_csv(data_output(), table);
   } else {
     check_predictions_file(arguments.out);  // The name may have been taken in the meantime.
-    report::write_file_atomically(arguments.out, [&](std::ostream& out) { report::write_predictions_csv(out, table); });
+    const auto content = [&](std::ostream& out) { report::write_predictions_csv(out, table); };
+    report::write_keeping_earlier(arguments.out, content, print_note);
   }
   for (const std::string& note : table.notes) print_note(arguments.file + ": " + note);
   return kDone;

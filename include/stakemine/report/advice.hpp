@@ -16,7 +16,7 @@ namespace stakemine::report {
 
 inline constexpr const char* kAdviceName = "advice.json";
 
-/// The name for a base config that is not the folder's config.json: "advice-base-1000.json". `--force` removes these.
+/// The name for a base config that is not the folder's config.json: "advice-base-1000.json".
 [[nodiscard]] std::string advice_base_name(std::uint64_t number);
 [[nodiscard]] bool is_advice_base(std::string_view name);
 

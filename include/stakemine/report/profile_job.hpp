@@ -12,7 +12,8 @@
 namespace stakemine::report {
 
 struct ProfileOptions {
-  std::filesystem::path out{};  ///< the file of costs; empty: none is written. It replaces only another such file.
+  /// The file of costs; empty: none is written. An earlier costs.json stays as costs.old-1.json.
+  std::filesystem::path out{};
   std::function<void(const std::string& line)> progress{};  ///< called many times on the caller's thread; may be empty
 };
 

@@ -14,7 +14,9 @@ struct StoredPageOptions {
   /// One folder of any kind, whose report.html is written again, or the folders of several runs or of several scaling
   /// studies, which are compared.
   std::vector<std::string> folders;
-  std::string out{};                        ///< the file of a comparison; empty: comparison.html
+  /// The file of a comparison; empty: the first free one of comparison.html, comparison-2.html, … An earlier page with
+  /// the given name, such as a.html, stays as a.old-1.html.
+  std::string out{};
   std::vector<std::string> command_line{};  ///< shown on a comparison
   /// Receives messages for the user, one line each; may be empty.
   std::function<void(const std::string& line)> notify{};

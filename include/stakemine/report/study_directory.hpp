@@ -47,7 +47,9 @@ class StudyDirectory {
  public:
   /// Locks the folder, and creates it if it does not exist. Does not change its content. \throws InUseError if another
   /// process writes this study, UserError if `start` does not allow the existing folder, or if it cannot be created.
-  StudyDirectory(const std::filesystem::path& target, StudyStart start);
+  /// \param notify is told the new name of each file of the user that has to make room; may be empty.
+  StudyDirectory(const std::filesystem::path& target, StudyStart start,
+                 std::function<void(const std::string& line)> notify = {});
   /// A folder that exists only in memory: its path is empty, and take_files() returns what was written.
   [[nodiscard]] static StudyDirectory in_memory();
 
@@ -59,9 +61,10 @@ class StudyDirectory {
   /// After open(): a line for the user if files were moved; else empty.
   [[nodiscard]] const std::string& set_aside() const noexcept { return set_aside_; }
 
-  /// Writes a file with write_file_atomically(). \return its name and hash, for the manifest.
+  /// Writes a file like write_file_atomically(). If the user has edited or added a file of this name, such as a.csv, it
+  /// stays as a.old-1.csv. \return the name and hash of the new file, for the manifest.
   NamedHash write(const std::filesystem::path& name, const std::function<void(std::ostream&)>& content) const;
-  /// Removes a file if it exists.
+  /// Removes a file if it exists. A version of the user stays, as with write().
   void remove(const std::filesystem::path& name) const;
 
   /// Whether the folder has a file of this name.
@@ -77,6 +80,7 @@ class StudyDirectory {
 
   OwnedFolder folder_;
   StudyStart start_ = StudyStart::fresh;
+  std::function<void(const std::string& line)> notify_;
   std::string set_aside_;
   std::unique_ptr<FileTexts> memory_;  ///< null for a folder on the disk
   /// Null unless open() has removed an earlier study.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Answers a question "what if?" (whatif.hpp) like the job of a study (study_job.hpp). It has no folder and no journal:
-/// StudyJobOptions::out names the page, and an empty one stands for <config>-whatif.html.
+/// StudyJobOptions::out names the page, and an empty one stands for the first free one of <config>-whatif.html,
+/// <config>-whatif-2.html, … An earlier page with the given name, such as a.html, stays as a.old-1.html.
 #pragma once
 
 #include "stakemine/config/input_files.hpp"
@@ -21,7 +22,7 @@ class WhatIfJob {
 
   /// One line with the number of runs and an estimate of their time and memory.
   [[nodiscard]] std::string plan() const;
-  /// The file of the page; empty if there is none.
+  /// The file of the page; empty if there is none. Its number is known only after run().
   [[nodiscard]] std::filesystem::path page() const { return options_.out.value_or(""); }
   /// The result's `files` have the table whatif.csv and the page, report.html. If `stop` is requested, there is no
   /// page. \throws UserError with the first run that fails.
@@ -29,6 +30,7 @@ class WhatIfJob {
 
  private:
   StudyJobOptions options_;
+  std::filesystem::path default_page_;  ///< without a number; empty if the caller has named the page
   WhatIf whatif_;
   config::InputFiles inputs_;
   std::vector<study::CellEstimate> estimates_;

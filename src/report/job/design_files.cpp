@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/job/design_files.hpp"
 
-#include "stakemine/core/error.hpp"
 #include "stakemine/report/advice.hpp"
-#include "stakemine/report/manifest.hpp"
-#include "stakemine/report/output_file.hpp"
-#include "stakemine/report/stored_run.hpp"
 
 #include "report/store/decision_names.hpp"
+#include "report/store/free_names.hpp"
 #include "report/store/movable_config.hpp"
 #include "report/store/replacing.hpp"
 #include "report/store/stored_summary.hpp"
+#include "report/store/written_files.hpp"
 #include "study/judge/decision.hpp"
 
 #include <algorithm>
@@ -54,6 +52,11 @@ DesignTexts design_texts(const StudyDirectory& directory, const study::ScaleStud
   return texts;
 }
 
+bool is_design_file(std::string_view name) {
+  return name == kDecisionName || name == kTradeOffDecisionName || name == kHardwareDecisionName ||
+         name == kBestSoFarName || is_advice_base(name);
+}
+
 std::vector<std::string> present_designs(const StudyDirectory& directory) {
   std::vector<std::string> names = names_in_folder(directory.path());
   std::erase_if(names, [&](const std::string& name) {
@@ -63,16 +66,6 @@ std::vector<std::string> present_designs(const StudyDirectory& directory) {
   return names;
 }
 
-// A missing or damaged manifest lists nothing.
-bool is_as_listed(const StudyDirectory& directory, const std::string& name) try {
-  if (std::error_code ignored; !std::filesystem::is_regular_file(directory.path() / "manifest.json", ignored))
-    return false;
-  const std::vector<NamedHash> listed = read_manifest(directory.path() / "manifest.json").files;
-  return std::ranges::count(listed, NamedHash{name, hash_file(directory.path() / name)}) > 0;
-} catch (const UserError&) {
-  return false;
-}
-
 bool is_decided_config(const std::string& name) {
   return !is_advice_base(name) && name != kBestSoFarName;
 }
@@ -80,13 +73,7 @@ bool is_decided_config(const std::string& name) {
 // Returns the line that tells the user the new name.
 std::string set_aside(const StudyDirectory& directory, const std::string& name, std::string_view reason) {
   const std::filesystem::path file = directory.path() / name;
-  std::string kept;
-  for (int number = 1; kept.empty() || directory.has(kept); ++number)
-    kept = fmt::format("{}.old-{}.json", file.stem().string(), number);
-  const std::string text = report::text_of(file);
-  (void)directory.write(kept, [&](std::ostream& out) { out << text; });
-  directory.remove(name);
-  return fmt::format("{}: {} is now {}", file.string(), reason, kept);
+  return fmt::format("{}: {} is now {}", file.string(), reason, move_aside(file).filename().string());
 }
 
 std::string_view why_answer_is_replaced(const study::ScaleStudy& study, const study::LimitSearch& search) {
@@ -96,11 +83,6 @@ std::string_view why_answer_is_replaced(const study::ScaleStudy& study, const st
 }
 
 }  // namespace
-
-bool is_design_file(std::string_view name) {
-  return name == kDecisionName || name == kTradeOffDecisionName || name == kHardwareDecisionName ||
-         name == kBestSoFarName || is_advice_base(name);
-}
 
 std::vector<NamedHash> write_design_files(const StudyDirectory& directory, const study::ScaleStudy& study,
                                           const study::LimitSearch& search) {
@@ -116,24 +98,22 @@ std::vector<NamedHash> write_design_files(const StudyDirectory& directory, const
 std::vector<std::string> set_aside_changed_designs(const StudyDirectory& directory, const study::ScaleStudy& study,
                                                    const study::LimitSearch& search) {
   const DesignTexts texts = design_texts(directory, study, search);
+  const WrittenFiles written{directory.path()};
   std::vector<std::string> lines;
   for (const std::string& name : present_designs(directory)) {
-    const bool is_unchanged = is_as_listed(directory, name);
-    if (is_unchanged && !is_decided_config(name)) continue;
-    // A killed study may have written the file and not yet its manifest.
+    if (!is_decided_config(name) || !written.is_as_written(name)) continue;
     const auto expected = std::ranges::find(texts, name, &DesignTexts::value_type::first);
     if (expected != texts.end() && expected->second() == report::text_of(directory.path() / name)) continue;
-    const std::string_view reason =
-        is_unchanged ? why_answer_is_replaced(study, search) : "is not as the study wrote it; your version";
-    lines.push_back(set_aside(directory, name, reason));
+    lines.push_back(set_aside(directory, name, why_answer_is_replaced(study, search)));
   }
   return lines;
 }
 
 std::vector<std::string> retire_unchanged_designs(const StudyDirectory& directory) {
+  const WrittenFiles written{directory.path()};
   std::vector<std::string> lines;
   for (const std::string& name : present_designs(directory)) {
-    if (!is_as_listed(directory, name)) continue;
+    if (!written.is_as_written(name)) continue;
     if (is_decided_config(name)) {
       lines.push_back(set_aside(directory, name, "the study now has other sizes or options; the earlier answer"));
     } else {

@@ -6,21 +6,17 @@
 #include "stakemine/report/study_directory.hpp"
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace stakemine::report {
-
-/// Whether a scaling study may write a config of this name, besides config.json.
-[[nodiscard]] bool is_design_file(std::string_view name);
 
 /// Writes them, and removes those of an earlier answer. A decided config can move with its project
 /// (store/movable_config.hpp). The bases of the advice keep absolute paths, because released scripts may copy them.
 [[nodiscard]] std::vector<NamedHash> write_design_files(const StudyDirectory& directory, const study::ScaleStudy& study,
                                                         const study::LimitSearch& search);
 
-/// Renames each file that write_design_files() would replace or remove, unless the study has written its content. The
-/// decided configs of an earlier answer are kept in this way too, because the new answer may be worse or missing.
+/// Renames each decided config of an earlier answer that write_design_files() would change or remove, because the new
+/// answer may be worse or missing.
 /// \return a line for the user for each of them.
 [[nodiscard]] std::vector<std::string> set_aside_changed_designs(const StudyDirectory& directory,
                                                                  const study::ScaleStudy& study,

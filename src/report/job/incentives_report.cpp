@@ -89,8 +89,11 @@ void write_incentives_advice(const StudyDirectory& directory, const game::Report
     advice.back().details.push_back({"not_for", names_value(not_stopped_by(*repair, report))});
   }
   const StudyFiles files{directory, manifest};
-  if (!advice.empty())
+  if (advice.empty()) {
+    directory.remove(base);
+  } else {
     files.write(base, [&](std::ostream& out) { out << experiment::resolved_text(game::played_config(config)); });
+  }
   files.write(kAdviceName, write_advice_json, advice);
 }
 

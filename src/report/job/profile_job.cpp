@@ -3,11 +3,11 @@
 
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/report/study_directory.hpp"
 #include "stakemine/report/wording.hpp"
 
 #include "core/byte_count.hpp"
 #include "report/answer/choice.hpp"
+#include "report/store/free_names.hpp"
 #include "report/text/result_text.hpp"
 #include "tasks/own/held_bytes.hpp"
 #include "tasks/own/work_profile.hpp"
@@ -94,7 +94,9 @@ Profile profile(const experiment::ExperimentConfig& config, const ProfileOptions
                           measured.costs.work, format_duration(model.compute_s({0, measured.costs.shards})),
                           describe_inequality(model), table_of_costs(measured.costs));
   for (const std::string& warning : made.warnings) made.text += "warning: " + warning + "\n";
-  if (!options.out.empty()) write_file_atomically(options.out, [&](std::ostream& out) { out << made.costs; });
+  const auto content = [&](std::ostream& out) { out << made.costs; };
+  const auto add_to_text = [&](const std::string& line) { made.text += line + "\n"; };
+  if (!options.out.empty()) write_keeping_earlier(options.out, content, add_to_text);
   return made;
 }
 

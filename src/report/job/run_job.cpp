@@ -29,6 +29,7 @@
 #include "report/store/fill_folder.hpp"
 #include "report/store/history_file.hpp"
 #include "report/store/library_command.hpp"
+#include "report/store/written_files.hpp"
 #include "tasks/own/started_work.hpp"
 
 #include <functional>
@@ -262,6 +263,7 @@ void RunJob::State::store(RunJobResult& job) {
   manifest.threads = job.result.summary.threads;
   manifest.finished = current_time_utc();
   directory.write(job.result, experiment::resolved_text(config), manifest);
+  if (options.start == RunStart::resume) WrittenFiles{place->target, options.notify}.copy_edited_files_of_run();
   job.directory = publish(*place, [this](const std::string& line) { notify(line); });
 }
 

@@ -26,10 +26,12 @@
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/scale_comparison.hpp"
 #include "report/page_data/stored_stress.hpp"
+#include "report/store/free_names.hpp"
 #include "report/store/old_formats.hpp"
 #include "report/store/program_name.hpp"
 #include "report/store/replacing.hpp"
 #include "report/store/stored_summary.hpp"
+#include "report/store/written_files.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -64,9 +66,9 @@ class FolderPage {
     } else if (holds(FolderKind::sweep, "sweep.json") || holds(FolderKind::scale, "scale.json") ||
                holds_plan(folder_)) {
       const std::string page = page_from_journal();
-      write_file_atomically(path(), [&](std::ostream& out) { out << page; });
+      write_page([&](std::ostream& out) { out << page; });
     } else if (is_stress_directory(folder_)) {
-      write_file_atomically(path(), [&](std::ostream& out) { render_stored_stress_page(out, folder_); });
+      write_page([&](std::ostream& out) { render_stored_stress_page(out, folder_); });
     } else if (!has("deviations.csv") || !has("report.html")) {  // Only `incentives` itself can follow its journal.
       refuse_study_without_definition(folder_);
       write_run();
@@ -107,6 +109,10 @@ class FolderPage {
   }
 
  private:
+  void write_page(const std::function<void(std::ostream&)>& content) const {
+    WrittenFiles{folder_, notify_}.write("report.html", content, platform::FileAccess{path()});
+  }
+
   [[nodiscard]] bool has(const char* file) const { return std::filesystem::exists(folder_ / file); }
   // In another kind of result, a file of this name is the user's. Without a journal, reading says what is missing.
   [[nodiscard]] bool holds(FolderKind kind, const char* definition) const {
@@ -156,8 +162,7 @@ class FolderPage {
 
   void write_run() const {
     const StoredRun run = read_run_directory(folder_);
-    write_file_atomically(path(),
-                          [&](std::ostream& out) { render_report(out, run.result, run.config_text, run.manifest); });
+    write_page([&](std::ostream& out) { render_report(out, run.result, run.config_text, run.manifest); });
   }
 
   // Writes the tables and the page of a sweep whose parts ran in several processes.
@@ -170,7 +175,7 @@ class FolderPage {
       for (const NamedHash& input : read_manifest(part / "manifest.json").inputs)
         if (std::ranges::find(manifest.inputs, input) == manifest.inputs.end()) manifest.inputs.push_back(input);
     manifest.finished = current_time_utc();
-    const StudyDirectory directory{folder_, StudyStart::resume};
+    const StudyDirectory directory{folder_, StudyStart::resume, notify_};
     store_base(directory, sweep.base_document());
     write_sweep_files(directory, report, manifest);
     if (!report.is_complete)
@@ -213,7 +218,7 @@ class FolderPage {
   }
 
   void draw(PageKind kind, const std::string& data) const {
-    write_file_atomically(path(), [&](std::ostream& out) { assemble_page(out, kind, without_markup(data)); });
+    write_page([&](std::ostream& out) { assemble_page(out, kind, without_markup(data)); });
   }
 
   // Parts are joined again until the sweep has all its results and tables.
@@ -313,10 +318,10 @@ std::filesystem::path write_stored_page(const StoredPageOptions& options) {
     runs.push_back(read_run_directory(folder));
   }
   std::filesystem::path page = options.out.empty() ? "comparison.html" : options.out;
-  if (!may_become_page(page))
+  if (!options.out.empty() && !may_become_page(page))
     throw UserError(fmt::format("{}: exists and is not a page of stakemine; choose another --out", page.string()));
   const Manifest manifest = begin_manifest(options.command_line);
-  write_file_atomically(page, [&](std::ostream& out) {
+  const auto render = [&](std::ostream& out) {
     if (are_stress_tests) {
       render_stress_comparison(out, options.folders, manifest);
       return;
@@ -326,7 +331,9 @@ std::filesystem::path write_stored_page(const StoredPageOptions& options) {
       return;
     }
     render_comparison(out, runs, page, manifest);
-  });
+  };
+  if (options.out.empty()) return write_numbered_file(page, render);
+  write_keeping_earlier(page, render, notify);
   return page;
 }
 

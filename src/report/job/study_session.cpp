@@ -6,10 +6,10 @@
 #include "stakemine/report/wording.hpp"
 
 #include "config/interpreter.hpp"
-#include "report/job/design_files.hpp"
 #include "report/job/failed_write.hpp"
 #include "report/job/same_ranks.hpp"
 #include "report/store/stored_summary.hpp"
+#include "report/store/written_files.hpp"
 #include "study/batch/study_ranks.hpp"
 
 #include <algorithm>
@@ -23,38 +23,21 @@ namespace {
 
 StudyDirectory lock_study_folder(const StudyJobOptions& options, std::string_view name) {
   if (!options.out) return StudyDirectory::in_memory();
-  if (!options.out->empty()) return {*options.out, options.start};
+  if (!options.out->empty()) return {*options.out, options.start, options.notify};
   while (true) {
     try {
-      return {numbered_directory("runs", name, options.start), options.start};
+      return {numbered_directory("runs", name, options.start), options.start, options.notify};
     } catch (const InUseError&) {  // Another process took this number at the same time.
       if (options.start == StudyStart::resume) throw;
     }
   }
 }
 
-// A scaling study keeps the user's versions of its configs, and says so when it writes its own.
-void name_changed_files(const StudyJobOptions& options, const std::filesystem::path& folder, FolderKind kind) try {
-  std::error_code ignored;
-  if (!options.notify || !std::filesystem::is_regular_file(folder / "manifest.json", ignored)) return;
-  for (const NamedHash& listed : read_manifest(folder / "manifest.json").files) {
-    const std::filesystem::path file = folder / listed.name;
-    if (!is_file_of(kind, listed.name) || (kind == FolderKind::scale && is_design_file(listed.name))) continue;
-    if (std::filesystem::is_regular_file(file, ignored) && hash_file(file) != listed.hash)
-      options.notify(file.string() + ": was changed after it was written; the resumed study writes it again");
-  }
-} catch (const UserError&) {  // A damaged manifest tells nothing, and is no reason to refuse the study.
-  return;
-}
-
 StudyDirectory checked_study_folder(const StudyJobOptions& options, const StudyDestination& destination) {
   StudyDirectory directory = lock_study_folder(options, destination.name);
   if (options.out && options.start == StudyStart::replace)
     check_replacement(directory.path(), destination.kind, destination.files);
-  if (options.out && options.start == StudyStart::resume) {
-    check_same_kind(directory.path(), destination.kind);
-    name_changed_files(options, directory.path(), destination.kind);
-  }
+  if (options.out && options.start == StudyStart::resume) check_same_kind(directory.path(), destination.kind);
   return directory;
 }
 
@@ -85,6 +68,9 @@ StudySession::StudySession(const StudyJobOptions& options, const StudyDestinatio
     manifest_.python_code = check(directory_.path(), options.start == StudyStart::resume, options.notify);
   manifest_.inputs = inputs.hashes();
   if (options.notify && !directory_.set_aside().empty()) options.notify(directory_.set_aside());
+  if (options.out && destination.kind == FolderKind::plan)  // A resumed plan replaces or removes both of its runs.
+    for (const std::filesystem::path& run : kept_run_folders(directory_.path(), destination.kind))
+      WrittenFiles{run, options.notify}.copy_edited_files_of_run();
 }
 
 void StudySession::check_journal(const study::Study& study) const {

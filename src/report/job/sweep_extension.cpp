@@ -5,11 +5,11 @@
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/versions.hpp"
-#include "stakemine/report/stored_run.hpp"
 #include "stakemine/study/limit_search.hpp"
 
 #include "report/job/study_session.hpp"
 #include "report/store/findings_name.hpp"
+#include "report/store/written_files.hpp"
 
 #include <algorithm>
 #include <span>
@@ -22,9 +22,10 @@ namespace {
 
 // Removes what only a finished sweep has, so that a killed process leaves no results of fewer repetitions.
 void remove_sweep_results(const StudyDirectory& directory) {
-  for (const NamedHash& file : read_manifest(directory.path() / "manifest.json").files)
-    if (file.name != "sweep.json" && file.name != kStoredBaseName && is_file_of(FolderKind::sweep, file.name))
-      directory.remove(file.name);
+  const WrittenFiles written{directory.path()};
+  for (const std::string& name : written.names(FolderKind::sweep))
+    if (name != "sweep.json" && name != kStoredBaseName && name != "config.json" && written.is_listed(name))
+      directory.remove(name);
   directory.remove("report.html");
 }
 

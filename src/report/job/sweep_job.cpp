@@ -26,6 +26,7 @@
 #include "report/job/sweep_extension.hpp"
 #include "report/job/work_metric_names.hpp"
 #include "report/page_data/learning_curves.hpp"
+#include "report/store/written_files.hpp"
 #include "study/batch/study_ranks.hpp"
 #include "study/judge/sweep_check.hpp"
 #include "study/runs/search_trials.hpp"
@@ -204,6 +205,17 @@ std::vector<study::TrialRecord> records_of_all_parts(const study::Sweep& sweep, 
   }
 }
 
+// A run that has a folder, but no result in the journal, is computed and written again.
+void copy_edited_files_of_repeated_runs(const study::Sweep& sweep, const study::Journal& journal,
+                                        const study::Part& part, const std::filesystem::path& folder,
+                                        const NotifyUser& notify) {
+  if (!path_exists(folder / "runs")) return;
+  const std::vector<bool> is_finished = journal.finished(sweep.trial_count());
+  for (std::uint64_t trial = 0; trial < sweep.trial_count(); ++trial)
+    if (!is_finished[trial] && contains(part, sweep, trial))
+      WrittenFiles{folder / kept_run(sweep.trial(trial)), notify}.copy_edited_files_of_run();
+}
+
 // A skipped cell is no failure.
 std::vector<study::TrialRecord> failed_records(const study::Sweep& sweep, const study::Journal& journal) {
   std::vector<study::TrialRecord> failed = records_of_grid(sweep, journal);
@@ -364,6 +376,9 @@ SweepJobResult SweepJob::run(std::stop_token stop) try {
   trials.keeps_rounds = !how_.figures.empty();
   trials.inputs = &inputs_;
   trials.part = how_.part.value_or(study::Part{});
+  if (options_.out && options_.start == StudyStart::resume && definition.keep_runs != study::KeepRuns::none)
+    copy_edited_files_of_repeated_runs(sweep_, session.journal(), trials.part,
+                                       how_.part ? kept_runs_ : directory.path(), options_.notify);
   // The record of a skipped cell says why the config refuses it.
   trials.failures = definition.has_goal() && !how_.make_cell ? study::StudyOptions::Failures::record : how_.failures;
   TrialCallback counter =

@@ -6,6 +6,7 @@
 #include "stakemine/report/sweep_report.hpp"
 
 #include "report/job/study_session.hpp"
+#include "report/store/free_names.hpp"
 
 #include <utility>
 
@@ -26,9 +27,7 @@ WhatIfQuestion checked_question(WhatIfQuestion question) {
   return question;
 }
 
-void check_path_of_page(const std::filesystem::path& page) {
-  if (!may_become_page(page))
-    throw UserError(fmt::format("{}: exists and is not a page of stakemine; choose another --out", page.string()));
+void check_folder_of_page(const std::filesystem::path& page) {
   if (::access((std::filesystem::absolute(page).parent_path() / "").c_str(), W_OK) != 0)
     throw UserError(fmt::format("{}: its folder is missing or cannot be written; choose another --out", page.string()));
 }
@@ -38,9 +37,13 @@ void check_path_of_page(const std::filesystem::path& page) {
 WhatIfJob::WhatIfJob(WhatIfQuestion question, StudyJobOptions options)
     : options_(std::move(options)), whatif_(checked_question(std::move(question))) {
   if (options_.out) {
-    if (options_.out->empty())
-      options_.out = std::filesystem::path{whatif_.sweep().sweep_config().file}.stem().string() + "-whatif.html";
-    check_path_of_page(page());
+    if (options_.out->empty()) {
+      default_page_ = std::filesystem::path{whatif_.sweep().sweep_config().file}.stem().string() + "-whatif.html";
+      options_.out = default_page_;
+    } else if (!may_become_page(page())) {
+      throw UserError(fmt::format("{}: exists and is not a page of stakemine; choose another --out", page().string()));
+    }
+    check_folder_of_page(page());
   }
   estimates_ = study::check_cells(whatif_.sweep(), &inputs_);
 }
@@ -64,9 +67,14 @@ StudyJobResult WhatIfJob::run(std::stop_token stop) {
   memory.write("whatif.csv", [&](std::ostream& out) { whatif_.write_table(out); });
   if (result.is_complete) memory.write("report.html", [&](std::ostream& out) { whatif_.write_page(out, manifest); });
   result.files = memory.take_files();
-  if (result.is_complete && options_.out)
-    write_file_atomically(page(), [&](std::ostream& out) { out << result.files["report.html"]; });
-  if (result.is_complete && options_.found) options_.found(whatif_.text());
+  if (!result.is_complete) return result;
+  const auto content = [&](std::ostream& out) { out << result.files["report.html"]; };
+  if (!default_page_.empty()) {
+    options_.out = write_numbered_file(default_page_, content);
+  } else if (options_.out) {
+    write_keeping_earlier(page(), content, options_.notify);
+  }
+  if (options_.found) options_.found(whatif_.text());
   return result;
 }
 

@@ -2,8 +2,11 @@
 #include "report/page_data/page_parts.hpp"
 
 #include "stakemine/core/assert.hpp"
+#include "stakemine/core/content_hash.hpp"
 #include "stakemine/core/digest.hpp"
 #include "stakemine/report/hub_page.hpp"
+
+#include "report/store/written_files.hpp"
 
 #include <string>
 
@@ -85,22 +88,28 @@ void assemble_page(std::ostream& out, PageKind kind, std::string_view data) {
   // The page's security policy runs only scripts with this nonce, which text from a config cannot predict. It is a hash
   // of the data, so that equal runs give equal pages.
   const std::string nonce = fmt::format("{:016x}", hash_text(data));
-  const auto fill = [&](std::string_view slot) -> std::ostream& {
-    if (slot == "nonce") return out << nonce;
-    if (slot == "data") return out << data;
-    if (slot == "echarts") return out << STAKEMINE_EMBEDDED(echarts_dist_echarts_min_js);
-    return out << (slot == "licenses" ? licenses() : joined_files(kind, slot));
+  ContentHash hash;
+  const auto put = [&](std::string_view text) {
+    hash.add(text);
+    out << text;
+  };
+  const auto fill = [&](std::string_view slot) {
+    if (slot == "nonce") return put(nonce);
+    if (slot == "data") return put(data);
+    if (slot == "echarts") return put(STAKEMINE_EMBEDDED(echarts_dist_echarts_min_js));
+    return put(slot == "licenses" ? licenses() : joined_files(kind, slot));
   };
   const std::string frame = joined_files(kind, "frame");
   std::string_view rest = frame;
   for (std::size_t open = rest.find("{{"); open != std::string_view::npos; open = rest.find("{{")) {
     const std::size_t close = rest.find("}}", open);
     STAKEMINE_ASSERT(close != std::string_view::npos, "a template has a slot that doesn't close");
-    out << rest.substr(0, open);
+    put(rest.substr(0, open));
     fill(rest.substr(open + 2, close - open - 2));
     rest.remove_prefix(close + 2);
   }
-  out << rest;
+  put(rest);
+  out << last_line_of_page(hash.text());
 }
 
 const HubPage& hub_page() {

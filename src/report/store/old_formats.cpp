@@ -52,6 +52,11 @@ bool predates_findings(const Manifest& manifest) {
   return manifest.results_version < kFirstResultsWithFindings;
 }
 
+bool predates_hash_of_page(const Manifest& manifest) {
+  constexpr std::uint64_t kFirstResultsWithHashOfPage = 15;
+  return !manifest.version.empty() && manifest.results_version < kFirstResultsWithHashOfPage;
+}
+
 bool counts_destroyed_work(const Manifest& manifest) {
   constexpr std::uint64_t kFirstResultsWithDestroyedWork = 7;
   return manifest.results_version >= kFirstResultsWithDestroyedWork;

@@ -27,6 +27,8 @@ void upgrade_columns(std::vector<std::string>& columns);
 [[nodiscard]] bool has_findings(const Manifest& manifest);
 /// Whether the folder's release never wrote findings.json.
 [[nodiscard]] bool predates_findings(const Manifest& manifest);
+/// Whether the folder's release wrote pages that do not end with their hash. False for an empty manifest.
+[[nodiscard]] bool predates_hash_of_page(const Manifest& manifest);
 /// Whether a summary without `destroyed_work` means that no work was destroyed.
 [[nodiscard]] bool counts_destroyed_work(const Manifest& manifest);
 /// Whether a study ended without writing conclusions.json, as all did up to 0.5.0.

@@ -4,6 +4,7 @@
 
 #include "core/platform/file_access.hpp"
 #include "report/store/replacing.hpp"
+#include "report/store/written_files.hpp"
 
 #include <filesystem>
 #include <map>
@@ -39,8 +40,7 @@ class ReplacedFiles {
   void remember(const std::filesystem::path& path) { rights_.try_emplace(path, path); }
 
   void remember_files(const std::filesystem::path& folder, FolderKind kind) {
-    for (const std::string& name : names_in_folder(folder))
-      if (is_file_of(kind, name)) remember(folder / name);
+    for (const std::string& name : WrittenFiles{folder}.names(kind)) remember(folder / name);
   }
 
   std::map<std::filesystem::path, platform::FileAccess> rights_;

@@ -16,6 +16,7 @@
 #include "report/store/findings_name.hpp"
 #include "report/store/old_formats.hpp"
 #include "report/store/unfinished_run.hpp"
+#include "report/store/written_files.hpp"
 
 #include <algorithm>
 #include <array>
@@ -86,24 +87,19 @@ bool is_manifest(const fs::path& file) {
   return has_near_beginning(file, "\"git_id\"", 512);
 }
 
-// No manifest lists the trace, so it is recognised by the beginning that TraceEvents writes.
-bool is_own_trace(const fs::path& file) {
-  constexpr std::string_view kBeginning = R"({"displayTimeUnit":"ms","traceEvents":[{"ph":"M","name":"process_name")";
-  return has_near_beginning(file, kBeginning, kBeginning.size());
-}
-
 bool contains_study(const fs::path& folder) {
   return has_journal(folder) || !part_folders(folder).empty();
 }
 
-// Empty if the manifest is missing or cannot be read.
-Manifest manifest_in(const fs::path& folder) {
-  if (!is_manifest(folder / "manifest.json")) return {};
-  try {
-    return read_manifest(folder / "manifest.json");
-  } catch (const UserError&) {
-    return {};
+// A user's copy, such as cell-0-seed-1-backup, has no such name.
+bool is_name_of_cell(std::string_view name) {
+  for (const std::string_view word : {"cell-", "-seed-"}) {
+    if (!name.starts_with(word)) return false;
+    const std::size_t end = std::min(name.find_first_not_of("0123456789", word.size()), name.size());
+    if (end == word.size()) return false;
+    name.remove_prefix(end);
   }
+  return name.empty();
 }
 
 // Whether the folder has this file, although its manifest lists other files and not this one.
@@ -127,8 +123,7 @@ bool is_kept_run(const fs::path& folder) {
   const fs::path study = above.filename() == "runs" ? above.parent_path() : above;
   if (!contains_study(study)) return false;
   const std::string name = folder.filename().string();
-  return study == above ? has_name(kPlanRuns, name) && kind_of_study(study) == FolderKind::plan
-                        : name.starts_with("cell-");
+  return study == above ? has_name(kPlanRuns, name) && kind_of_study(study) == FolderKind::plan : is_name_of_cell(name);
 }
 
 // A study that starts again removes the files of its kept runs, and leaves those of the user in their folders.
@@ -153,7 +148,8 @@ bool is_removed_with(const fs::path& folder, FolderKind kind, const fs::path& fi
   const fs::path real = fs::canonical(file, error);
   if (error) return false;
   const auto is_in = [&](const fs::path& parent, FolderKind of) {
-    return is_file_of(of, real.filename().string()) && fs::equivalent(real.parent_path(), parent, error);
+    return fs::equivalent(real.parent_path(), parent, error) &&
+           std::ranges::count(WrittenFiles{parent}.names(of), real.filename().string()) > 0;
   };
   const auto is_in_run = [&](const fs::path& run) { return is_in(run, FolderKind::run); };
   const auto is_in_part = [&](const fs::path& part) { return is_in(part, FolderKind::sweep); };
@@ -238,9 +234,9 @@ void refuse_results_of_user(const fs::path& study, FolderKind kind) {
   const Manifest manifest = manifest_in(study);
   // A damaged manifest, or one of 0.1.0, lists nothing. The usual tables beside it are still those of the study.
   const bool lacks_list = manifest.files.empty() && path_exists(study / "manifest.json");
+  const WrittenFiles written{study};
   for (const auto& [name, mark] : kMarks) {
-    const bool is_of_study =
-        name != "failures.csv" && (lacks_list || std::ranges::count(manifest.files, name, &NamedHash::name) > 0);
+    const bool is_of_study = written.is_listed(name) || (lacks_list && name != "failures.csv");
     if (!is_of_study && is_file_of(kind, name) && path_exists(study / name) &&
         !has_near_beginning(study / name, mark, kLongestHeader))
       refuse_file_of_user(study / name);
@@ -263,6 +259,20 @@ std::string beginning_of(const fs::path& file, std::size_t bytes) {
   std::string beginning(bytes, ' ');
   in.read(beginning.data(), static_cast<std::streamsize>(bytes));
   return beginning.substr(0, static_cast<std::size_t>(in.gcount()));
+}
+
+Manifest manifest_in(const fs::path& folder) {
+  if (!is_manifest(folder / "manifest.json")) return {};
+  try {
+    return read_manifest(folder / "manifest.json");
+  } catch (const UserError&) {
+    return {};
+  }
+}
+
+bool is_own_trace(const fs::path& file) {
+  constexpr std::string_view kBeginning = R"({"displayTimeUnit":"ms","traceEvents":[{"ph":"M","name":"process_name")";
+  return has_near_beginning(file, kBeginning, kBeginning.size());
 }
 
 void refuse_folder_of_other_owner(const fs::path& folder) {
@@ -302,8 +312,7 @@ bool is_file_of(FolderKind kind, std::string_view name) {
   const std::span<const std::string_view> files = own_files_of(kind);
   if (files.empty()) return false;
   if (name == kConclusionsName) return is_study(kind);
-  const bool advises = is_study(kind) && has_name(files, kAdviceName);
-  return has_name(kFilesOfAllKinds, name) || has_name(files, name) || (advises && is_advice_base(name));
+  return has_name(kFilesOfAllKinds, name) || has_name(files, name);
 }
 
 std::vector<fs::path> kept_run_folders(const fs::path& study, FolderKind kind) {
@@ -313,14 +322,13 @@ std::vector<fs::path> kept_run_folders(const fs::path& study, FolderKind kind) {
       if (path_exists(study / name)) folders.push_back(study / name);
   if (std::error_code ignored; is_study(kind) && fs::is_directory(fs::symlink_status(study / "runs", ignored)))
     for (const std::string& name : names_in_folder(study / "runs"))
-      if (name.starts_with("cell-")) folders.push_back(study / "runs" / name);
+      if (is_name_of_cell(name)) folders.push_back(study / "runs" / name);
   return folders;
 }
 
 void check_names_of_cells(const fs::path& sweep) {
   for (const fs::path& run : kept_run_folders(sweep, FolderKind::sweep))
-    if (run.filename().string().find("-seed-") != std::string::npos && is_single_run(manifest_in(run)))
-      refuse_file_of_user(run);
+    if (is_single_run(manifest_in(run))) refuse_file_of_user(run);
 }
 
 void check_continuation(const fs::path& study) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "stakemine/config/input_file.hpp"
+#include "stakemine/report/manifest.hpp"
 
 #include <cstdint>
 #include <filesystem>
@@ -33,12 +34,17 @@ enum class FolderKind : std::uint8_t {
 /// At most so many bytes of a regular file; empty if it cannot be read.
 [[nodiscard]] std::string beginning_of(const std::filesystem::path& file, std::size_t bytes);
 
+/// Empty if the manifest is missing or cannot be read.
+[[nodiscard]] Manifest manifest_in(const std::filesystem::path& folder);
+/// No manifest lists the trace, so it is recognised by the beginning that TraceEvents writes.
+[[nodiscard]] bool is_own_trace(const std::filesystem::path& file);
+
 /// Recognises a folder by its content. A symbolic link is foreign.
 [[nodiscard]] FolderKind kind_of_folder(const std::filesystem::path& folder);
 [[nodiscard]] bool is_study(FolderKind kind);
 
-/// Whether a result of this kind writes a file of this name into its folder. Other files, except the journal of a
-/// study, belong to the user.
+/// Whether it is one of the fixed names of a result of this kind. Other files belong to the user, except the journal of
+/// a study and the bases of advice that it has listed (written_files.hpp).
 [[nodiscard]] bool is_file_of(FolderKind kind, std::string_view name);
 /// The folders of the runs that a study of this kind has kept in `study`.
 [[nodiscard]] std::vector<std::filesystem::path> kept_run_folders(const std::filesystem::path& study, FolderKind kind);

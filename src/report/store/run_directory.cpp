@@ -11,6 +11,7 @@
 #include "core/platform/folder_access.hpp"
 #include "report/store/create_parents.hpp"
 #include "report/store/fill_folder.hpp"
+#include "report/store/free_names.hpp"
 #include "report/store/replacing.hpp"
 #include "report/store/unfinished_run.hpp"
 
@@ -63,13 +64,6 @@ bool may_be_replaced(const fs::path& path) {
 // Windows does not rename a folder while a file in it is open. This also holds for its drives under WSL, and for SMB.
 bool may_be_caused_by_open_file(int reason) {
   return reason == EACCES || reason == EPERM || reason == EBUSY;
-}
-
-// rename(2) alone would silently replace a file or an empty folder.
-int rename_to_free_name(const fs::path& from, const fs::path& to) {
-  const int reason = platform::rename(from.c_str(), to.c_str(), platform::Rename::keep_old);
-  if (reason != ENOTSUP) return reason;
-  return is_name_taken(to) ? EEXIST : platform::rename(from.c_str(), to.c_str(), platform::Rename::replace);
 }
 
 // If both folders have a file of one name, the two change places.

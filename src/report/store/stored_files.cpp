@@ -52,9 +52,7 @@ std::vector<std::string> describe_changes(const fs::path& directory) {
   const auto describe = [&](const fs::path& changed, std::string_view what) {
     lines.push_back(fmt::format("{}: {}", changed.string(), what));
   };
-  const config::Value* const own = document.find(kManifestHash);
-  const bool is_intact = own != nullptr && own->is_string() && own->string() == hash_of_manifest(document);
-  if (!is_intact && has_own_hash(document, manifest)) describe(file, "was changed after it was written");
+  if (is_changed_manifest(document, manifest)) describe(file, "was changed after it was written");
   for (const NamedHash& written : manifest.files) {
     if (!is_beside_manifest(written.name)) continue;
     std::error_code ignored;

@@ -62,4 +62,10 @@ std::string hash_of_manifest(const config::Value& document) {
   return fmt::format("{:016x}", hash_text(config::to_json(others)));
 }
 
+bool is_changed_manifest(const config::Value& document, const Manifest& manifest) {
+  const config::Value* const own = document.find(kManifestHash);
+  const bool is_intact = own != nullptr && own->is_string() && own->string() == hash_of_manifest(document);
+  return !is_intact && has_own_hash(document, manifest);
+}
+
 }  // namespace stakemine::report

@@ -24,5 +24,7 @@ namespace stakemine::report {
 /// The member of manifest.json that holds the hash of all others, so that a change of them is noticed.
 inline constexpr std::string_view kManifestHash = "xxh3";
 [[nodiscard]] std::string hash_of_manifest(const config::Value& document);
+/// Whether that hash shows a change. \param manifest what manifest_from() has read from the document.
+[[nodiscard]] bool is_changed_manifest(const config::Value& document, const Manifest& manifest);
 
 }  // namespace stakemine::report

@@ -5,6 +5,7 @@
 #include "stakemine/core/file_owner.hpp"
 #include "stakemine/core/owned_folder.hpp"
 #include "stakemine/core/versions.hpp"
+#include "stakemine/report/advice.hpp"
 #include "stakemine/report/manifest.hpp"
 #include "stakemine/report/output_file.hpp"
 #include "stakemine/report/run_directory.hpp"
@@ -14,8 +15,10 @@
 #include "core/platform/file_access.hpp"
 #include "core/text_stream.hpp"
 #include "report/store/create_parents.hpp"
+#include "report/store/partial_file.hpp"
 #include "report/store/replaced_files.hpp"
 #include "report/store/replacing.hpp"
+#include "report/store/written_files.hpp"
 
 #include <algorithm>
 #include <array>
@@ -54,16 +57,20 @@ bool is_partial_file(std::string_view name) {
   const std::size_t end = name.find(kPartial);
   if (end == std::string_view::npos) return false;
   const std::string_view whole = name.substr(0, end);
-  if (!is_file_of_any_study(whole) && whole != kJournalName) return false;
-  return name.substr(end + kPartial.size()).find_first_not_of("0123456789-") == std::string_view::npos;
+  const std::string_view numbers = name.substr(end + kPartial.size());
+  if (numbers.find_first_not_of("0123456789-") != std::string_view::npos) return false;
+  if (whole == kJournalName) return true;
+  return (is_file_of_any_study(whole) || is_advice_base(whole)) && std::ranges::count(numbers, '-') == 1;
 }
+
+}  // namespace
 
 void rename_file(const fs::path& from, const fs::path& to) {
   if (::rename(from.c_str(), to.c_str()) != 0) throw_errno("name", to);
 }
 
-NamedHash write_with_access(const fs::path& file, const std::function<void(std::ostream&)>& content,
-                            const platform::FileAccess& access) {
+NamedHash write_and_name(const fs::path& file, const std::function<void(std::ostream&)>& content,
+                         const platform::FileAccess& access, const GiveName& give_name) {
   // Renaming would replace a device or a pipe.
   std::error_code error;
   if (const fs::file_status there = fs::status(file, error); fs::exists(there) && !fs::is_regular_file(there))
@@ -76,7 +83,7 @@ NamedHash write_with_access(const fs::path& file, const std::function<void(std::
     content(out);
     out.finish();
     written.hash = out.hash();
-    rename_file(partial, file);
+    give_name(partial, written);
   } catch (...) {
     ::unlink(partial.c_str());
     throw;
@@ -84,6 +91,8 @@ NamedHash write_with_access(const fs::path& file, const std::function<void(std::
   sync_directory(fs::absolute(file).parent_path());
   return written;
 }
+
+namespace {
 
 constexpr const char* kParts = "parts";
 
@@ -96,14 +105,31 @@ void remove_partial_files(const fs::path& folder) {
   }
 }
 
-void remove_parts(const fs::path& study) {
+// These files are moved and removed last, so that a killed process leaves a folder of the same kind.
+bool tells_kind(std::string_view name) {
+  return name == "sweep.json" || name == "scale.json" || name == "plan.json" || name == "config.json";
+}
+
+// The lists are removed after the files that they list, so that the next attempt still knows these files.
+void remove_study_files(const OwnedFolder& folder, FolderKind kind, const NotifyUser& notify) {
+  for (const fs::path& run : kept_run_folders(folder.path(), kind)) remove_run_directory(run);
+  ::rmdir((folder.path() / "runs").c_str());
+  const auto is_list = [](std::string_view name) { return name == "manifest.json" || name == kPendingListName; };
+  const WrittenFiles written{folder.path(), notify};
+  for (const std::string& name : written.names(kind))
+    if (!is_list(name) && !tells_kind(name)) written.remove_by_force(name);
+  folder.remove_files(is_list);
+  folder.remove_files([&](std::string_view name) { return is_file_of(kind, name) && tells_kind(name); });
+}
+
+void remove_parts(const fs::path& study, const NotifyUser& notify) {
   std::vector<OwnedFolder> parts;
   for (const fs::path& part : part_folders(study))
     if (parts.emplace_back().adopt(part) != OwnedFolder::Claim::taken)
       throw InUseError(fmt::format("{}: another process is writing this part; wait until it ends", part.string()));
   for (OwnedFolder& part : parts) {
-    (void)part.remove_files(
-        [](std::string_view name) { return is_file_of(FolderKind::sweep, name) || name == kJournalName; });
+    remove_study_files(part, FolderKind::sweep, notify);
+    (void)part.remove_files([](std::string_view name) { return name == kJournalName; });
     const fs::path path = part.path();
     part.release();
     ::rmdir(path.c_str());
@@ -144,24 +170,12 @@ std::string outdated_trials_because(const fs::path& folder, std::string_view ide
   return match.kind == IdentityMatch::Kind::other_results ? match.reason : "";
 }
 
-// These files are moved and removed last, so that a killed process leaves a folder of the same kind.
-bool tells_kind(std::string_view name) {
-  return name == "sweep.json" || name == "scale.json" || name == "plan.json" || name == "config.json";
-}
-
-void remove_study_files(const OwnedFolder& folder, FolderKind kind) {
-  for (const fs::path& run : kept_run_folders(folder.path(), kind)) remove_run_directory(run);
-  ::rmdir((folder.path() / "runs").c_str());
-  folder.remove_files([&](std::string_view name) { return is_file_of(kind, name) && !tells_kind(name); });
-  folder.remove_files([&](std::string_view name) { return is_file_of(kind, name); });
-}
-
 // Moves the journal last, so that the next attempt moves the rest if this process is killed.
 void move_study_files(const fs::path& from, const fs::path& to) {
   const FolderKind kind = kind_of_folder(from);
   std::vector<fs::path> names;
-  for (const std::string& name : names_in_folder(from))
-    if (is_file_of(kind, name)) names.emplace_back(name);
+  for (const std::string& name : WrittenFiles{from}.names(kind)) names.emplace_back(name);
+  names.emplace_back(kPendingListName);
   // The manifest also lists files that only its own release knows.
   if (std::error_code ignored; fs::is_regular_file(from / "manifest.json", ignored))
     for (const NamedHash& file : read_manifest(from / "manifest.json").files)
@@ -175,6 +189,11 @@ void move_study_files(const fs::path& from, const fs::path& to) {
     rename_file(from / name, to / name);
   }
   sync_directory(to);
+}
+
+// The journal grows, so no list has its hash. Its unfinished versions count too.
+bool is_name_of_journal(const fs::path& name) {
+  return name.string().starts_with(kJournalName);
 }
 
 // An InUseError, because another process may have created the folder a moment ago.
@@ -213,7 +232,8 @@ bool holds_plan(const fs::path& folder) {
   return kind_of_folder(folder / "") == FolderKind::plan;  // The slash follows a symbolic link.
 }
 
-StudyDirectory::StudyDirectory(const fs::path& path, StudyStart start) : start_(start) {
+StudyDirectory::StudyDirectory(const fs::path& path, StudyStart start, NotifyUser notify)
+    : start_(start), notify_(std::move(notify)) {
   fs::path target = full_path(path);
   if (!target.has_filename()) target = target.parent_path();
   target = resolve_own_link(target);
@@ -266,10 +286,10 @@ study::Journal StudyDirectory::open(std::vector<NamedHash> identity) {
     add_parts(path(), identity_text, journal);
     return journal;
   }
-  remove_parts(path());
+  remove_parts(path(), notify_);
   remove_partial_files(path());
   replaced_ = std::make_shared<const ReplacedFiles>(path(), kind);
-  remove_study_files(folder_, kind);
+  remove_study_files(folder_, kind, notify_);
   // The old journal is replaced last and in one step, so that the study can be resumed if the process is killed.
   const fs::path partial = partial_name(file);
   auto journal = study::Journal::begin(partial, identity_text);
@@ -303,8 +323,12 @@ void StudyDirectory::set_aside_other_results(const std::string& identity) {
 }
 
 NamedHash StudyDirectory::write(const fs::path& name, const std::function<void(std::ostream&)>& content) const {
-  if (replaced_) return write_with_access(path() / name, content, replaced_->access_of(path() / name));
-  if (!memory_) return write_file_atomically(path() / name, content);
+  if (!memory_) {
+    const fs::path file = path() / name;
+    if (is_name_of_journal(name)) return write_file_atomically(file, content);
+    const platform::FileAccess access = replaced_ ? replaced_->access_of(file) : platform::FileAccess{file};
+    return WrittenFiles{path(), notify_}.write(name.string(), content, access);
+  }
   TextStream text;
   content(text);
   ContentHash hash;
@@ -316,8 +340,10 @@ void StudyDirectory::remove(const fs::path& name) const {
   std::error_code ignored;
   if (memory_) {
     memory_->erase(name.string());
-  } else {
+  } else if (is_name_of_journal(name)) {
     fs::remove(path() / name, ignored);
+  } else {
+    WrittenFiles{path(), notify_}.remove(name.string());
   }
 }
 
@@ -330,7 +356,8 @@ FileTexts StudyDirectory::take_files() {
 }
 
 NamedHash write_file_atomically(const fs::path& file, const std::function<void(std::ostream&)>& content) {
-  return write_with_access(file, content, platform::FileAccess{file});
+  const auto replace = [&](const fs::path& partial, const NamedHash&) { rename_file(partial, file); };
+  return write_and_name(file, content, platform::FileAccess{file}, replace);
 }
 
 fs::path numbered_directory(const fs::path& folder, std::string_view name, StudyStart start) {
