@@ -9,7 +9,7 @@ stakemine_module(NAME network
     sharing/shared_routes.cpp single_batch.cpp slowdown.cpp slowdown/exponential.cpp
     slowdown/lognormal.cpp slowdown/share_of_rounds.cpp star_network.cpp tcp.cpp tcp_network.cpp
     tree/tree_hops.cpp tree/tree_network.cpp tree/tree_path.cpp tree/tree_queues.cpp tree/tree_relay.cpp tree/tree_state.cpp
-    water_filling.cpp message_queue.cpp
+    tree/tree_forwarding.cpp water_filling.cpp message_queue.cpp
   SETUP_SOURCES
     exchange_pattern.cpp faults_config.cpp full_mesh.cpp graph.cpp network_model.cpp outage.cpp outage/exponential.cpp
     outage/lifetime.cpp outage/shifted_outages.cpp outage/trace.cpp outage/trace_table.cpp

@@ -13,7 +13,7 @@ PROGRAM = sys.argv.pop(1)
 Config = dict[str, Any]
 NO_BYTES = {"shard_size": 0, "result_size": 0}
 CAP = {"weighting": {"type": "capped_share", "maximum_share": 0.2}}
-# Each design allows retries. A tree needs a time limit, or its aggregators hold back the updates of healthy miners.
+# Each design allows retries.
 DESIGNS: list[Config] = [
     {},
     {"protocol": {"accumulate": True}},
@@ -22,6 +22,9 @@ DESIGNS: list[Config] = [
     {"protocol": {"verification": "majority", "pieces": True}},
     {"allocation": CAP},
     {"exchange": {"type": "tree", "fan_in": 4, "wait": 4e5}},
+    {"exchange": {"type": "tree"}},
+    {"exchange": {"type": "tree", "fan_in": 2, "assignment": "round_robin"}},
+    {"exchange": {"type": "tree", "fan_in": 4}, "protocol": {"accumulate": True}},
     {"exchange": {"type": "all_gather"}},
 ]
 

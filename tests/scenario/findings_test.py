@@ -239,14 +239,14 @@ class Losses(Commands):
         self.assertIn("with the most useful work: `deadline 2.6 s`", compared)
         self.assertEqual(re.findall(r"^  deadline .* ([\d.]+) %", compared, re.MULTILINE), ["50.0", "5.0", "0"])
 
-    def test_a_tree_names_the_wait_that_it_lacks(self):
+    def test_a_tree_names_a_wait_that_leaves_no_time(self):
         miners = [{"count": 35}, {"speed": "0.1 Gflop/s"}]
-        tree = {"type": "tree", "aggregators": 1}
+        tree = {"type": "tree", "aggregators": 1, "wait": "3 s"}
         config = HOMES | {"miners": miners, "exchange": tree, "protocol": {"deadline": "3 s"}}
         for aggregators in (1, 3):  # With three, only the slow miner's aggregator is late.
             self.command("run", config, "--set", f"/exchange/aggregators={aggregators}")
-            self.assertIn("without /exchange/wait", self.answer)
-        self.command("run", config, "--set", "/exchange/wait=2 s")
+            self.assertIn("/exchange/wait leaves too little", self.answer)
+        self.command("run", config, "--set", "/exchange/wait=null")
         self.assertNotIn("/exchange/wait", self.answer)
         self.assertAlmostEqual(self.stored()["lost_share"], 1 / 36)
 

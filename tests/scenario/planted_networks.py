@@ -126,7 +126,6 @@ PLANTED = FEW_PLANTED | {
     | protocol(deadline=100)
     | faults(loss={"rate": 1e-9}, hub_outage=[{"until": 1}]),
     "needs single updates": LEARNING | tree() | yuma(),
-    "/exchange/wait is not set": TIMING | tree() | faults(loss={"rate": 1e-9}) | protocol(deadline=100),
     tuple(f"link/{key} has no effect" for key in LINK): PLAIN | miners(6, **LINK) | network(link=LINK),
     "the nodes of /network/topology": PLAIN | network(type="graph", topology={"path": "hosts.gml"}, hub={"node": "0"}),
     "own models also begin": learning(start_from="public", compare=True),
@@ -212,7 +211,7 @@ PLANTED = FEW_PLANTED | {
     | protocol(deadline=2, dispatch={}),
     "missed their aggregator's wait": PLAIN | miners(speed=1e7) | tree(wait=2),
     "still on their way": PLAIN | tree() | network(hub={"download": 1e4}) | protocol(deadline=9),
-    "were not passed on": PLAIN | miners(1, speed=1e7) | tree() | protocol(deadline=9),
+    "were not passed on": PLAIN | miners(1, speed=1e7) | tree(wait=9) | protocol(deadline=9),
     "too few miners could work": PLAIN | miners(5, stake=0) | protocol(replication={"copies": 3}),
     "exceeded their miner's share": PLAIN | miners(1, stake=19) | protocol(deadline=2, reassign=1),
     "rounds its part up": TIMING | tree(aggregators=3) | protocol(quorum=4),

@@ -248,7 +248,7 @@ TEST(Tree, NamesTheTimeLimitThatHasCostItsUpdates) {
   EXPECT_THAT(complaints_with({"/exchange/wait=1 s"}), HasSubstr("missed their aggregator's wait"));
   EXPECT_THAT(complaints_with({"/protocol/deadline=11 s"}), HasSubstr("on their way at the deadline"));
   const Changes slow = stragglers() + Changes{"/protocol/deadline=20 s"};
-  EXPECT_THAT(complaints_with(slow), HasSubstr("without /exchange/wait"));
+  EXPECT_THAT(complaints_with(slow), testing::Not(HasSubstr("/exchange/wait")));
   EXPECT_THAT(complaints_with(slow + Changes{"/exchange/wait=19 s"}), HasSubstr("/exchange/wait leaves too little"));
   // The lower level waits for 9 s. The upper one ends its 18 s before ten results have crossed its slow link.
   const Changes levels{"/miners/0/count=20", "/exchange/aggregators=20", "/exchange/fan_in=10",

@@ -27,7 +27,7 @@ struct TreeOptions {
   std::optional<std::uint64_t> fan_in{};       ///< ≥ 2: the most aggregators below one parent; absent: unlimited
   std::optional<double> bandwidth_bps{};       ///< of each aggregator's link, in each direction, > 0; absent: the hub's
   std::optional<double> latency_s{};           ///< of that link, ≥ 0; absent: the median miner's
-  std::optional<double> wait_s{};              ///< > 0: level k waits at most k times as long; absent: unlimited
+  std::optional<double> wait_s{};              ///< > 0: level k waits at most k times as long; absent: by deadline
   std::optional<TreeAssignment> assignment{};  ///< absent: blocks
   static const config::ObjectDescription& description();
 };

@@ -4,7 +4,8 @@
 ///  1. A parent sends one message to each child that has participants: the model once, and all their shards. An
 ///     aggregator does so when its own message has arrived.
 ///  2. An aggregator stops when all children have answered, when its time to wait is over or, at the lowest level, when
-///     enough updates have arrived. It cancels the rest, and sends one update if it has received any.
+///     enough updates have arrived. It cancels the rest, and sends one update if it has received any. Without a
+///     `wait`, its time ends when that update must leave to meet the deadline (src/network/tree/tree_forwarding.hpp).
 ///  3. An aggregator that is down during its transfers or between them cancels them all and stays silent.
 ///     The children of one that has left when the round begins move to the next one of its level that has not.
 ///  4. A child of the coordinator that has received no update says so in an empty message.
@@ -108,6 +109,7 @@ struct TreePassage {
   VirtualTime stopped = kNever;                      ///< when its aggregator ended the wait
   double received_share = 0;                         ///< of the assignment, at that time
   bool lost_request = false, lost_response = false;  ///< between the miner and its aggregator
+  VirtualTime due{};  ///< the deadline, if that has set the aggregator's wait; the miner may take so long without blame
 };
 
 /// A round is begin_round(), one batch to the nodes, and one from the same nodes to the hub. An update arrives when the

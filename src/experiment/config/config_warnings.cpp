@@ -197,21 +197,13 @@ void warn_of_absent_raters(const ExperimentConfig& config, Warnings& warnings) {
   }
 }
 
-void warn_of_waiting_aggregators(const ExperimentConfig& config, Warnings& warnings) {
-  if (config.exchange.is_tree() && !reader_of_single_updates(config).empty()) {
+void warn_of_relayed_updates(const ExperimentConfig& config, Warnings& warnings) {
+  if (config.exchange.is_tree() && !reader_of_single_updates(config).empty())
     add_warning(
         warnings, "relayed_updates",
         fmt::format(
             "{} needs single updates, so the aggregators relay them all, and the tree saves only copies of the model",
             reader_of_single_updates(config)));
-    return;
-  }
-  if (config.exchange.is_tree() && config.faults.can_lose_messages() && !config.faults.loss.retransmit &&
-      !config.exchange.may_end_early() && !config.protocol.quorum && config.protocol.over_provisioning == 0)
-    add_warning(
-        warnings, "waiting_aggregators",
-        "/exchange/wait is not set, so an aggregator that misses one message waits until the deadline, and the updates "
-        "of all its miners are lost; nothing sends it again without /faults/loss/retransmit");
 }
 
 // These are warnings and no errors, so that a study can vary the weighting and the reward.
@@ -298,7 +290,7 @@ Warnings config_notes(const ExperimentConfig& config, std::uint64_t rounds) {
   Warnings warnings;
   warn_of_small_buffer(config, warnings);
   warn_of_single_validators(config, warnings);
-  warn_of_waiting_aggregators(config, warnings);
+  warn_of_relayed_updates(config, warnings);
   warn_of_faults_in_rings(config, warnings);
   warn_of_unused_quorum_of(config, warnings);
   warn_of_constant_jitter(config, warnings);

@@ -122,10 +122,13 @@ void migrate_protocol(const JsonPlace& root) {
   dispatch.assume("per_core", false);
 }
 
-void migrate_exchange(const JsonPlace& exchange) {
+void migrate_exchange(const JsonPlace& root) {
+  constexpr double kUnlimitedWait_s = 1e9;
+  const JsonPlace exchange = root["exchange"];
   if (!exchange.is_one_of({"tree"})) return;
   exchange.assume("bandwidth", "10 Gbit/s");
   exchange.assume("latency", "1 ms");
+  if (root["protocol"]["deadline"].exists()) exchange.assume("wait", kUnlimitedWait_s);
 }
 
 void migrate_consensus(const JsonPlace& consensus) {
@@ -228,7 +231,7 @@ config::Value with_old_defaults(config::Value document) {
   migrate_network(root);
   migrate_outages(root["faults"]);
   migrate_protocol(root);
-  migrate_exchange(root["exchange"]);
+  migrate_exchange(root);
   migrate_consensus(root["consensus"]);
   migrate_task(root["task"]);
   migrate_weighting(root);
@@ -257,7 +260,7 @@ bool has_new_default(std::string_view pointer) {
                              "buffer",     "probe",      "per_core",    "whole_retries",   "coordinator_speed",
                              "rated_work", "shard_size", "standardize", "reference_speed", "weighting",
                              "rounding",   "table",      "checkers",    "asynchronous",    "format"};
-  if (pointer == "/exchange/bandwidth" || pointer == "/exchange/latency") return true;
+  if (pointer == "/exchange/bandwidth" || pointer == "/exchange/latency" || pointer == "/exchange/wait") return true;
   const std::vector<std::string> tokens = config::pointer_tokens(pointer);
   return std::ranges::find_first_of(tokens, kKeys) != tokens.end();
 }

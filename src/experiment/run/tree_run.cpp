@@ -55,14 +55,15 @@ std::string explain_late_updates(const ExperimentConfig& config, const network::
   const network::TreeLateness late = tree.lateness();
   const std::uint64_t at_deadline = late.held + late.on_the_way;
   // A wait is there to cut off a few miners.
-  if (late.after_wait > at_deadline && share(late.after_wait) > kToleratedLoss)
+  const bool has_wait = config.exchange.may_end_early();
+  if (has_wait && late.after_wait > at_deadline && share(late.after_wait) > kToleratedLoss)
     return "updates missed their aggregator's wait (/exchange/wait)";
   if (at_deadline == 0 || share(at_deadline) <= kNotableShare) return {};
   if (late.on_the_way > late.held)
     return "updates had left their aggregators, but were still on their way at the deadline (/protocol/deadline)";
   return std::string{"updates reached their aggregators in time, but were not passed on before the deadline; "} +
-         (config.exchange.may_end_early() ? "/exchange/wait leaves too little of /protocol/deadline"
-                                          : "without /exchange/wait, an aggregator waits for late messages");
+         (has_wait ? "/exchange/wait leaves too little of /protocol/deadline"
+                   : "/protocol/deadline leaves too little time for their sums");
 }
 
 double imbalance_of_aggregators(const network::TreeNetwork& tree, std::span<const std::uint64_t> updates) {

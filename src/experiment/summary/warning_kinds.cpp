@@ -41,7 +41,6 @@ constexpr WarningKind kWarningKinds[] = {
     {"unpaid_rounds"},
     {"unpriced_group"},
     {"unused_setting"},
-    {"waiting_aggregators", "warning", NoteUse::warning, Remedies::by_scale},
     // A run.
     {"all_in_jail"},
     {"all_overdue", "warning", NoteUse::warning, Remedies::by_scale},

@@ -50,7 +50,7 @@ const config::ObjectDescription& TreeOptions::description() {
                   .relief = config::falls("latency")})
           .field("wait", &TreeOptions::wait_s,
                  "Longest time that a lowest aggregator waits for updates after it has received its message; level k "
-                 "waits k times as long. Default: unlimited.",
+                 "waits k times as long. Default: each aggregator forwards what it has in time for the deadline.",
                  {.dimension = config::Dimension::duration,
                   .range = config::above(0),
                   .relief = config::shortens("time limits")})

@@ -89,6 +89,7 @@ TreePassage TreeNetwork::State::passage_of(std::uint32_t aggregator, std::uint32
                       .received_share = carried_share(lowest.received, of_miners[index].ends, ender.stops),
                       .lost_request = own_hops[index].lost_request,
                       .lost_response = own_hops[index].lost_response};
+  if (forwarding && relay == nullptr) passage.due = parents.back().gives_up;
   if (!passage.was_taken && lowest.received <= ender.stops) {
     if (&ender == &lowest && !has_crashed(lowest)) passage.fate = lowest.missing > 0 ? Fate::missed : Fate::not_needed;
     if (passage.fate == Fate::missed && !was_queued.empty() && was_queued[index] != 0) passage.fate = Fate::held_up;
@@ -205,6 +206,7 @@ void TreeNetwork::replace_hub(const HubConfig& hub) {
   const HubTraffic before = traffic();
   state_->hub = state_->hops.replace_hub(hub);
   state_->replaced_hub = hub;
+  if (state_->forwarding) state_->forwarding->forget_times();
   const HubTraffic after = traffic();
   state_->earlier_hubs.busy_to_nodes_s += before.busy_to_nodes_s - after.busy_to_nodes_s;
   state_->earlier_hubs.busy_to_hub_s += before.busy_to_hub_s - after.busy_to_hub_s;

@@ -54,6 +54,7 @@ TreeNetwork::State::State(const TreeSetup& tree)
       bytes_to_children(substitute.size()),
       bytes_from_children(substitute.size()) {
   std::iota(substitute.begin(), substitute.end(), 0U);
+  if (deadline && !wait_s) forwarding.emplace(shape, hops, *deadline, message_time);
 }
 
 // If a whole level has left, its children have nowhere to go.
@@ -120,7 +121,22 @@ bool TreeNetwork::State::carry_down(const TransferBatch& batch, std::span<Virtua
   return true;
 }
 
+std::vector<HopTransfers> TreeNetwork::State::all_sums() const {
+  std::vector<HopTransfers> all;
+  for (std::uint32_t parent = shape.first_of(2); parent <= shape.coordinator(); ++parent) {
+    const std::span<const std::uint32_t> senders = children_of(parent);
+    if (senders.empty()) continue;
+    HopTransfers& sums = all.emplace_back();
+    sums.parent = parent;
+    sums.children.assign(senders.begin(), senders.end());
+    sums.starts.assign(senders.size(), VirtualTime{});
+    sums.bytes.assign(senders.size(), round.result_bytes);
+  }
+  return all;
+}
+
 bool TreeNetwork::State::carry_up(const TransferBatch& batch, std::span<VirtualTime> arrivals) {
+  if (forwarding) forwarding->begin_request(all_sums(), began);
   std::fill(arrivals.begin(), arrivals.end(), kNever);
   for (std::uint32_t level = 1; level <= shape.levels() + 1; ++level)
     if (!carry_level({batch, arrivals, level})) return false;
@@ -359,6 +375,8 @@ void TreeNetwork::State::take_updates(const Pass& pass, HopTransfers& transfers)
   break_uploads(pass, transfers);
   const std::vector<VirtualTime> ends = transfers.arrivals;
   if (message_time > Duration{0}) queue_updates(pass, transfers);
+  if (forwarding && transfers.parent != shape.coordinator())
+    parent.gives_up = std::min(parent.gives_up, forwarding->end_of_wait(transfers.parent, transfers.arrivals, wanted));
   const VirtualTime stops = keep_first_arrivals(transfers.arrivals, wanted, parent.gives_up, round.tie_seed);
   parent.stops = stops;
   note_awaited(transfers, ends);

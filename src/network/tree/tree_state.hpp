@@ -6,6 +6,7 @@
 #include "stakemine/network/tree_network.hpp"
 
 #include "network/message_queue.hpp"
+#include "network/tree/tree_forwarding.hpp"
 #include "network/tree/tree_hops.hpp"
 #include "network/tree/tree_path.hpp"
 
@@ -74,6 +75,7 @@ class TreeNetwork::State {
   HubConfig hub;      ///< its usable part
   double usable_bps;  ///< of an aggregator's link
   Duration message_time;
+  std::optional<TreeForwarding> forwarding;  ///< absent with a `wait`, or without a deadline
 
   /// A message from a parent to a child.
   struct Download {
@@ -122,6 +124,8 @@ class TreeNetwork::State {
   [[nodiscard]] std::span<const std::uint32_t> children_of(std::uint32_t parent) const {
     return std::span{children}.subspan(parents[parent].first, parents[parent].count);
   }
+  /// Returns the transfers that follow if all aggregators with participants send their sums at the time 0.
+  [[nodiscard]] std::vector<HopTransfers> all_sums() const;
   [[nodiscard]] bool carry_level(const Pass& pass);
   [[nodiscard]] VirtualTime departure_of(const Pass& pass, std::uint32_t parent, std::uint32_t child) const;
   void draw_fates(const Pass& pass, std::uint32_t parent);

@@ -114,6 +114,13 @@ AssignmentRecord NodeFaults::judge_in_tree(const Wait& coordinator_wait) const {
     return record;
   }
 
+  // An aggregator that forwards its sum early, to meet the deadline, does not shorten the miner's own deadline.
+  if (record.is_missed && passage.due > wait.ended) {
+    Wait until_deadline = coordinator_wait;
+    until_deadline.ended = passage.due;
+    record.is_missed = !excuses_lateness(until_deadline);
+  }
+
   // Blame the miner if its hop has lost a message, or was cut after the missing message had departed.
   const bool has_lost_message = passage.lost_request || (passage.lost_response && record.done != kNever);
   const VirtualTime departure = record.began == kNever ? passed_on : record.done;

@@ -200,7 +200,7 @@ SettingValues longest_retry_values(const Draft& draft) {
 }
 
 // Lists how long the aggregators of a tree wait for updates: longer, or under faults a fitted time. Without a limit, a
-// lost message holds back all updates of its aggregator until the deadline.
+// lost message holds back all updates of its aggregator until shortly before the deadline.
 SettingValues wait_values(const Draft& draft) {
   if (!draft.has_tree()) return {};
   SettingValues values = longer_values_of(draft, "/exchange/wait");
