@@ -30,6 +30,14 @@ class Cores(unittest.TestCase):
         written = run({"queue": "guided", "per_core": False})
         self.assertEqual(run({"queue": "guided"}).summary["digest"], written.summary["digest"])
 
+    def test_guided_leaves_no_miner_idle_for_having_more_cores(self):
+        task = {"type": "synthetic", "shards": 680, "shard_time": 1, "result_size": 0}
+        for stake, first_chunk in ((0.9, 116), (1, 112), (1.1, 104)):
+            # The small miner's first chunk is a third of its share. The large one does all the rest meanwhile.
+            miners = [{"cores": 64, "stake": stake}, {"cores": 4}]
+            result = run({"queue": "guided"}, task=task, miners=miners)
+            self.assertLessEqual(result.summary["virtual_time_s"], first_chunk / 4 + 0.001)
+
     def test_it_is_off_for_miners_with_memory(self):
         task = {"type": "learning", "data": {"type": "make_blobs", "n_samples": 100}, "placement": "coordinator"}
         exchange = {"compression": [{"type": "quantize", "bits": 8}], "error_feedback": 1}

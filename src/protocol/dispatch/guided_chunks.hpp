@@ -4,7 +4,8 @@
 ///
 /// A free miner with the share w of the weights gets ⌊w · max(waiting / factor, least)⌋ shards. `least` is 2 % of the
 /// round's shards, or more, so that the miner at the weighted median gets one. Rounding down leaves the smallest miners
-/// idle; one shard more would make everybody wait for them. With several cores, the rule holds for each core.
+/// idle; one shard more would make everybody wait for them. With several cores, the rule holds for each core. But a
+/// miner whose shards would fill the cores of the median miner gets a shard for each of its own, however many it has.
 ///
 /// The shares include absent miners, because a chunk that was sent cannot be taken back when they return. The median
 /// includes only the miners that are present.
@@ -41,7 +42,7 @@ class GuidedChunks {
   [[nodiscard]] std::uint64_t chunk(const stake::AllocationRound& round, const stake::FreeMiner& free);
 
  private:
-  /// Sets `median_of_core_` and `present_at_median_` from the miners that are present.
+  /// Sets both medians and `present_at_median_` from the miners that are present.
   void find_median(const stake::AllocationRound& round);
 
   double factor_;
@@ -50,6 +51,7 @@ class GuidedChunks {
   stake::Uint128 present_ = 0;    // the weight of the miners that are present
   double present_at_median_ = 0;  // the present weight when the median was found
   double median_of_core_ = 0;     // half of that weight is on cores with at least this weight each
+  double median_cores_ = 1;       // half of that weight is on miners with at most so many cores
 };
 
 }  // namespace stakemine::protocol
