@@ -44,6 +44,25 @@ class Cores(unittest.TestCase):
         written = run({"per_core": False}, task=task, exchange=exchange)
         self.assertEqual(run({}, task=task, exchange=exchange).summary["digest"], written.summary["digest"])
 
+    def test_idle_cores_of_dead_miners_get_no_retry(self):
+        task = {"type": "synthetic", "shards": 24, "shard_time": 1, "result_size": 0}
+        miners = [{"name": "dead", "count": 5, "cores": 8}, {"cores": 8}]
+        faults = {"churn": [{"type": "window", "from": 0.5, "groups": ["dead"]}]}
+        for dispatch in ({}, {"queue": "shared"}, {"probe": False}, {"prefetch": 1}):
+            protocol = {"dispatch": dispatch, "deadline": 10, "reassign": 1}
+            summary = run({}, task=task, miners=miners, faults=faults, protocol=protocol).summary
+            self.assertEqual(summary["lost_share"], 0, dispatch)
+            # The survivor's eight cores repeat 20 shards in three turns.
+            self.assertAlmostEqual(summary["virtual_time_s"], 10 + 3, places=3)
+
+    def test_the_last_miner_gets_its_own_retry(self):
+        task = {"type": "synthetic", "shards": 2, "shard_time": 1, "result_size": 0}
+        faults = {"churn": [{"type": "window", "from": 0.5, "until": 5, "effect": "pause"}]}
+        protocol = {"dispatch": {"probe": False, "chunk": 2}, "deadline": 5, "reassign": 1}
+        summary = run({}, task=task, faults=faults, protocol=protocol).summary
+        self.assertEqual(summary["lost_share"], 0)
+        self.assertAlmostEqual(summary["virtual_time_s"], 5 + 2, places=3)
+
     def test_late_replies_are_named(self):
         # Sixteen replies of 8 MB need 10 s on a link of 100 Mbit/s, and one needs 0.64 s.
         task = {"type": "synthetic", "shards": 32, "shard_time": 1, "shard_size": 0, "result_size": "8 MB"}

@@ -58,6 +58,7 @@ void Dispatcher::on_deadline(WorkerIndex index) {
   const std::uint32_t oldest = in_flight_.oldest_slot(index);
   detector_.miss_deadline(index, in_flight_.sent(oldest));
   update_usable(index);
+  hold_back_if_suspicious(index);
 
   // Give the chunks back to the queue. If the miner's further chunks are halved, the oldest one may only have been too
   // large. It then counts as no miss, and uses no retry.
@@ -77,6 +78,32 @@ void Dispatcher::on_deadline(WorkerIndex index) {
   if (!detector_.deserves_probe(index)) return;
   const bool may_meet_next_deadline = has_halved || !in_flight_.is_too_slow(oldest);
   if (may_meet_next_deadline && !queue_->is_settled()) send_probe(index);
+}
+
+bool Dispatcher::hold_back_if_suspicious(WorkerIndex index) {
+  if (!detector_.raises_suspicion(index, now_)) return false;
+  const std::uint32_t place = workers_[index].place;
+  detector_.suspect(place);
+  for (WorkerIndex core = place; core != kNoWorker; core = workers_[core].next_of_miner) update_usable(core);
+  return true;
+}
+
+void Dispatcher::release_suspect(std::uint32_t place) {
+  detector_.clear_suspicion(place);
+  for (WorkerIndex core = place; core != kNoWorker; core = workers_[core].next_of_miner) {
+    update_usable(core);
+    workers_.mark_idle(core);
+  }
+}
+
+void Dispatcher::fall_back_on_suspects() {
+  bool has_released = false;
+  for (std::uint32_t place = 0; place < workers_.miners().size(); ++place) {
+    if (!detector_.is_suspect(place) || detector_.has_probed_worker(place)) continue;
+    release_suspect(place);
+    has_released = true;
+  }
+  if (has_released) wake_idle_workers();
 }
 
 void Dispatcher::on_absence(WorkerIndex index) {

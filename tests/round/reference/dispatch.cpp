@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <deque>
 #include <list>
+#include <map>
 
 namespace reference {
 namespace {
@@ -29,7 +30,7 @@ class ChunkRound {
 
   void run() {
     hand_out_first_chunks();
-    while (!queues_.is_settled() && (std::ranges::any_of(open_, &Copy::is_awaited) || awaits_a_return())) {
+    while (!queues_.is_settled() && (awaits_something() || fall_back_on_suspects())) {
       const auto overdue = std::ranges::min_element(open_, {}, [this](const Copy& copy) {
         return std::pair{copy.due_s, network_.prefetch > 0 && copy.chunk != nullptr ? 1 + copy.worker->number : 0};
       });
@@ -101,7 +102,7 @@ class ChunkRound {
   [[nodiscard]] std::set<const Node*> usable_miners() const {
     std::set<const Node*> miners;
     for (const Worker& worker : workers_)
-      if (!worker.is_overdue && !worker.is_missed) miners.insert(worker.miner);
+      if (!worker.is_overdue && !worker.is_missed && !suspects_.contains(worker.miner)) miners.insert(worker.miner);
     return miners;
   }
   [[nodiscard]] bool has_response() const {
@@ -109,6 +110,29 @@ class ChunkRound {
   }
   [[nodiscard]] bool awaits_a_return() const {
     return std::ranges::any_of(notices_, [](const Notice& notice) { return notice.miner->down_s <= now_s(); });
+  }
+
+  [[nodiscard]] bool awaits_something() const {
+    return std::ranges::any_of(open_, &Copy::is_awaited) || awaits_a_return();
+  }
+  [[nodiscard]] bool has_several_workers(const Node& miner) const { return network_.per_core && miner.cores > 1; }
+  [[nodiscard]] bool has_chunks(const Node& miner) const {
+    return std::ranges::any_of(open_, [&](const Copy& copy) { return copy.call->node == &miner && copy.chunk; });
+  }
+  [[nodiscard]] bool is_suspicious(const Node& miner) const {
+    if (!has_missed_deadline_ || !has_several_workers(miner) || !has_chunks(miner)) return false;
+    return now_s() - awaited_since_s_.at(&miner) >= network_.deadline_s / 2;
+  }
+
+  // Suspects that are not probed get the work that nobody else can do. Returns whether the round goes on.
+  bool fall_back_on_suspects() {
+    for (const std::size_t index : network_.drawn[round_ - 1]) {
+      const Node& miner = network_.miners[index];
+      const bool is_probed = std::ranges::any_of(open_, [&](const Copy& copy) { return copy.call->node == &miner; });
+      if (!is_probed && suspects_.erase(&miner) > 0) queue_again(miner);
+    }
+    employ_waiting_workers();
+    return awaits_something();
   }
 
   void expect_notices(const Node& miner) {
@@ -138,13 +162,19 @@ class ChunkRound {
   bool give_work(Worker& worker) {
     const std::size_t open = open_of(&worker);
     if (worker.is_overdue || worker.is_missed || open > network_.prefetch) return false;
+    if (suspects_.contains(worker.miner)) return false;
     queues_.set_usable(usable_miners());
     if (worker.miner->has_left()) {
       if (Queues{queues_}.take(*worker.miner, 1, open) != nullptr) miss(worker);
       return false;
     }
+    if (is_suspicious(*worker.miner)) {
+      if (Queues{queues_}.take(*worker.miner, 1, open) != nullptr) suspects_.insert(worker.miner);
+      return false;
+    }
     Chunk* const chunk = queues_.take(*worker.miner, network_.chunk * worker.machine->cores, open);
     if (chunk == nullptr) return false;
+    if (!has_chunks(*worker.miner)) awaited_since_s_[worker.miner] = now_s();
     open_.push_back({calls_.emplace_back(caller_.call_miner(*worker.miner, {chunk->shards}, worker.machine)), chunk,
                      &worker, open == 0 ? now_s() + network_.deadline_s : kNever});
     stop_transfers(calls_.back(), worker.miner->fails_s(now_s()));
@@ -176,6 +206,8 @@ class ChunkRound {
   }
 
   void make_free(Worker& worker) {
+    if (suspects_.erase(worker.miner) > 0) queue_again(*worker.miner);
+    awaited_since_s_[worker.miner] = now_s();
     worker.is_overdue = worker.is_missed = false;
     worker.missed_probes = 0;
     waiting_.remove(&worker);
@@ -244,7 +276,8 @@ class ChunkRound {
       return;
     }
     worker.machine->free_s = 0;
-    worker.is_overdue = true;
+    worker.is_overdue = has_missed_deadline_ = true;
+    if (has_several_workers(*worker.miner)) suspects_.insert(worker.miner);
     queues_.abandon(*worker.miner);
     employ_waiting_workers();
     if (!is_long_task(worker, chunk->shards)) ++worker.missed_chunks;
@@ -291,6 +324,9 @@ class ChunkRound {
   std::list<Copy> open_;          // in the order of sending
   std::list<Notice> notices_;
   Calls calls_;
+  std::set<const Node*> suspects_;  // Their cores get no chunk until one of them responds.
+  std::map<const Node*, double> awaited_since_s_;
+  bool has_missed_deadline_ = false;
 };
 
 }  // namespace
