@@ -98,6 +98,16 @@ class Retries(unittest.TestCase):
         self.assert_complete(result, 600 + 60 / 4)
         self.assertEqual(retried_shards(result), [15, 45])
 
+    def test_one_lost_assignment_is_divided(self) -> None:
+        result = run(48, [{"count": 3}, {"name": "spot"}], [crash("spot", 5)], deadline=20, reassign=1)
+        self.assert_complete(result, 20 + 12 / 3)
+        self.assertEqual(retried_shards(result), [4, 4, 4])
+
+    def test_a_retry_is_not_divided_if_that_saves_little_time(self) -> None:
+        for machine in ({"latency": 15}, {"cores": 12}):
+            miners = [{"count": 3, **machine}, {"name": "spot"}]
+            self.assertEqual(retried_shards(run(48, miners, [crash("spot", 5)], deadline=100, reassign=1)), [12])
+
     def test_whole_assignments_go_to_the_survivors_in_turns(self) -> None:
         miners = [{"name": "spot", "count": 7}, {"stake": 1}, {"stake": 2}]
         result = run(100, miners, [crash("spot", 5)], deadline=600, reassign=1, whole_retries=True)

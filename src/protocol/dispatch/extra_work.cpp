@@ -191,13 +191,28 @@ std::vector<MinerIndex> ExtraWork::rank_for_retries(Round round, std::vector<Min
   return miners;
 }
 
+bool ExtraWork::gains_by_dividing(MinerIndex miner, std::uint64_t shards) const {
+  // Each further miner costs a model and a result on the hub's link, and could fail too. So it must save notable time.
+  constexpr double kNotableFactor = 1.5;
+  const double least_s = declared_s(miner, {.shards = 1, .results = 1});
+  return declared_s(miner, {.shards = shards, .results = 1}) > kNotableFactor * least_s;
+}
+
 std::uint64_t ExtraWork::share_retries(std::span<const MinerIndex> ranked, std::uint64_t shards,
                                        const ShareLimit& limit, std::vector<RetryShare>& shares) const {
-  // Choose the first miners whose allocations together cover the shards. They are as few as possible, because each
-  // further miner could fail too, and the round would then wait for another deadline.
   std::size_t chosen = 0;
-  std::uint64_t allocated = 0;
-  while (chosen < ranked.size() && allocated < shards) {
+  std::uint64_t allocated = 0;  // to the chosen miners
+  const auto part_of = [&](MinerIndex miner) {
+    return static_cast<std::uint64_t>((stake::Uint128{allocated_shards(miner)} * shards + allocated - 1) / allocated);
+  };
+  // Choose the first miners whose allocations together cover the shards, and further ones while that saves time.
+  // A miner without shards may be down unnoticed, so it helps only if it is needed.
+  const auto is_wanted = [&](MinerIndex miner) {
+    if (allocated < shards) return true;
+    if (shards == 0 || parts_.assigner.shards()[miner] == 0 || !retry_fits_cap(miner)) return false;
+    return gains_by_dividing(ranked.front(), part_of(ranked.front()));
+  };
+  while (chosen < ranked.size() && is_wanted(ranked[chosen])) {
     allocated += allocated_shards(ranked[chosen]);
     ++chosen;
   }
@@ -205,12 +220,10 @@ std::uint64_t ExtraWork::share_retries(std::span<const MinerIndex> ranked, std::
   // Give each of them ⌈shards · allocation / allocated⌉, as far as the limit allows. `shards` and `allocated` count
   // only what remains for this miner and the later ones.
   for (const MinerIndex miner : ranked.first(chosen)) {
-    const std::uint64_t allocation = allocated_shards(miner);
-    const auto part = static_cast<std::uint64_t>((stake::Uint128{allocation} * shards + allocated - 1) / allocated);
-    const std::uint64_t share = limit(miner, part);
+    const std::uint64_t share = limit(miner, part_of(miner));
     shares.emplace_back(miner, share);
     shards -= share;
-    allocated -= allocation;
+    allocated -= allocated_shards(miner);
   }
   return shards;
 }

@@ -74,6 +74,8 @@ class ExtraWork {
   /// Returns the miners that may get retries, the most suitable first. The lists are those of divide().
   [[nodiscard]] std::vector<MinerIndex> rank_for_retries(Round round, std::vector<MinerIndex> responsive,
                                                          std::span<const MinerIndex> idle) const;
+  /// Whether so many shards take the miner notably longer than a single one, with its messages.
+  [[nodiscard]] bool gains_by_dividing(MinerIndex miner, std::uint64_t shards) const;
   /// Divides so many shards among the first of the ranked miners, and appends their shares. Returns the number of
   /// shards that are left.
   std::uint64_t share_retries(std::span<const MinerIndex> ranked, std::uint64_t shards, const ShareLimit& limit,

@@ -136,6 +136,7 @@ struct Helper {
   std::uint64_t allocation = 0;  ///< its own shards in this round
   std::uint64_t room = 0;        ///< the shards that fit into the deadline, judging by the round's first request
   bool has_failed = false;       ///< in this round
+  bool has_own_shards = true;    ///< false: `allocation` is its quota
 };
 /// Divides the lost shards among the helpers, the first of which are preferred. Leaves in `lost` what none can take.
 [[nodiscard]] Assignments divide_retries(const Network& network, const std::vector<Helper>& helpers,

@@ -22,12 +22,20 @@ double declared_s(const Network& network, const Node& miner, double shards, doub
   return 2 * miner.latency_s + 8 * bytes / miner.bandwidth_bps + flop / miner.speed_flops;
 }
 
-// The first helpers whose allocations cover the shards share them in proportion. Returns the shards that are left.
+// The first helpers whose allocations cover the shards share them in proportion. Further ones join while the largest
+// share takes over 1.5 times as long as one shard. Returns the shards that are left.
 std::uint64_t share_among(const Network& network, std::vector<Helper> helpers, std::uint64_t shards,
                           std::uint64_t largest_range, Shares& shares) {
   std::uint64_t allocated = 0;
   std::size_t needed = 0;
   while (needed < helpers.size() && allocated < shards) allocated += helpers[needed++].allocation;
+  while (shards > 0 && needed < helpers.size() && helpers[needed].has_own_shards) {
+    const Helper& first = helpers.front();
+    const std::uint64_t largest = (first.allocation * shards + allocated - 1) / allocated;
+    const double takes_s = declared_s(network, *first.miner, static_cast<double>(largest), 1);
+    if (takes_s <= 1.5 * declared_s(network, *first.miner, 1, 1)) break;
+    allocated += helpers[needed++].allocation;
+  }
   helpers.resize(needed);
   for (const Helper& helper : helpers) {
     std::uint64_t share = (helper.allocation * shards + allocated - 1) / allocated;
