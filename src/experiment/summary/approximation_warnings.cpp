@@ -3,6 +3,7 @@
 
 #include "stakemine/protocol/model_workload.hpp"
 
+#include "experiment/config/check_tree.hpp"
 #include "experiment/summary/round_warnings.hpp"
 #include "experiment/summary/validator_warnings.hpp"
 #include "protocol/as_model_workload.hpp"
@@ -23,11 +24,11 @@ std::optional<consensus::RatingOptions> yuma_options_of(const ExperimentConfig& 
 
 std::string quorum_rounded_in_tree(const ExperimentConfig& config, const NetworkRun& run) {
   constexpr double kNotableExcess = 1.05;
-  if (!config.exchange.is_tree()) return {};
+  if (!config.exchange.is_tree() || !reader_of_single_updates(config).empty()) return {};
   double asked = 0, wanted = 0, taken = 0;
   for (const RoundRecord& round : run.rounds) {
     const auto participants = static_cast<std::uint64_t>(round["participants"].value_or(0));
-    if (participants == 0) continue;
+    if (participants == 0 || round["reassigned_shards"].value_or(0) > 0) continue;
     asked += static_cast<double>(participants);
     wanted += static_cast<double>(std::min(participants, config.protocol.required_responses(participants)));
     taken += round["results"].value_or(0);
