@@ -182,6 +182,7 @@ void AsynchronousCoordinator::end_if_deserted(engine::Context& context) {
 void AsynchronousCoordinator::end_run(std::string reason, engine::Context& context) {
   round_.ends_run = true;
   round_.failure = std::move(reason);
+  work_->charge_updates_under_way(context.now());
   context.stop();
 }
 
@@ -333,7 +334,6 @@ void AsynchronousCoordinator::take_update(const engine::Message& message, engine
   const MinerIndex miner = miner_of(message.source);
   round_.record.metrics.add(kMessages, 1);
   round_.record.metrics.add(kBytes, parts_.workload.update_message_bytes());
-  if (parts_.differential_privacy) parts_.differential_privacy->releases().deliver_update(miner);
   if (work_->of(miner).tag != tag) {
     round_.record.metrics.add(kLateMessages, 1);
     return;
@@ -412,6 +412,7 @@ void AsynchronousCoordinator::go_on(engine::Context& context) {
 bool AsynchronousCoordinator::finish_round(engine::Context& context) {
   parts_.path.end_collection(round_, context.now());
   work_->fill(round_, runner_of(context));
+  work_->charge_updates_under_way(context.now());
   parts_.workload.accept(round_.plan);
   // An audit needs single updates, so aggregate_updates merges them after it.
   if (parts_.setup.verification == nullptr) {

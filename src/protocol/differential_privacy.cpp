@@ -47,7 +47,7 @@ DifferentialPrivacy::DifferentialPrivacy(const PrivacySetup& setup, std::uint64_
                  .are_remembered = workload.remembers_releases(),
                  .hides_participants = hides_participants(),
                  .is_asynchronous = setup.is_asynchronous,
-                 .are_masked = setup.config.secure_aggregation.has_value()},
+                 .trusts_coordinator = setup.config.noise_by == privacy::NoiseBy::coordinator},
                 {hides_participants() ? participation_ : unit_rates(setup, amounts_.size()), setup.config.delta,
                  setup.record_steps}),
       total_(setup.earlier_divergences, setup.config.delta) {
@@ -63,7 +63,7 @@ DifferentialPrivacy::DifferentialPrivacy(const PrivacySetup& setup, std::uint64_
     throw UserError(
         fmt::format("/privacy/budget: {} does not allow a single round, which costs {:.4g}; expected a "
                     "larger budget or noise_multiplier",
-                    *budget, releases_.epsilon_after_next_round(amounts_)));
+                    *budget, releases_.account_after_next_round(amounts_).largest().epsilon));
 }
 
 bool DifferentialPrivacy::hides_participants() const {
@@ -122,7 +122,8 @@ std::optional<double> DifferentialPrivacy::expected_weight(Round round) const {
 }
 
 bool DifferentialPrivacy::is_spent() const {
-  return setup_.config.budget && releases_.epsilon_after_next_round(current_amounts()) > *setup_.config.budget;
+  if (!setup_.config.budget) return false;
+  return releases_.account_after_next_round(current_amounts()).largest().epsilon > *setup_.config.budget;
 }
 
 std::uint32_t DifferentialPrivacy::affordable_releases() const {

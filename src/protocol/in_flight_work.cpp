@@ -64,6 +64,16 @@ bool InFlightWork::can_afford(MinerIndex miner) const {
   return !costs_each || privacy->releases().ordered_updates(miner) < affordable_;
 }
 
+void InFlightWork::charge_updates_under_way(VirtualTime now) {
+  auto& privacy = parts_.differential_privacy;
+  if (!privacy) return;
+  for (MinerIndex miner = 0; miner < miners_.size(); ++miner) {
+    const Assignment& own = of(miner);
+    const bool has_left = own.open.times.done <= std::min(now, own.due);
+    if (own.tag != 0 && has_left) privacy->releases().send_update(miner);
+  }
+}
+
 std::optional<ShardRange> InFlightWork::take_owed_work(MinerIndex miner) {
   const WorkPiece* const piece = owed_.give_to(miner);
   return piece != nullptr ? std::optional{piece->shards} : std::nullopt;
@@ -125,6 +135,11 @@ EndedAssignment InFlightWork::end_assignment(Wait wait) {
                         .from = own.sent};
   EndedAssignment ended = parts_.judge.decide(own.open, wait, usual);
   ended.record.shards = own.shards;
+  if (auto& privacy = parts_.differential_privacy) {
+    const bool has_left = ended.record.arrived != kNever || ended.record.done != kNever;
+    if (has_left) privacy->releases().send_update(miner);
+    privacy->releases().end_order(miner);
+  }
   return ended;
 }
 

@@ -65,6 +65,8 @@ class InFlightWork {
 
   /// Whether the privacy budget allows another update of the miner.
   [[nodiscard]] bool can_afford(MinerIndex miner) const;
+  /// Under differential privacy, charges the updates that have left their miners and are still awaited. O(miners).
+  void charge_updates_under_way(VirtualTime now);
   /// Gives an idle miner shards that it must repeat for another one, if there are any. send() must follow.
   [[nodiscard]] std::optional<ShardRange> take_owed_work(MinerIndex miner);
   [[nodiscard]] const OwedWork& owed() const { return owed_; }

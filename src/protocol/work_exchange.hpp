@@ -98,7 +98,7 @@ class WorkExchange {
   [[nodiscard]] bool skips_counted_records() const;
   void log_skipped_records(const RoundState& round, const engine::Responses& responses, LaneLog& lanes) const;
   void note_leavers(const Assignments& assignments);
-  void deliver_releases(const RoundState& round, const engine::Responses& responses);
+  void charge_sent_updates(const RoundState& round, const engine::Responses& responses);
   void record_last_response(RoundState& round, const engine::Responses& responses) const;
   void record_waiting_time(MetricRow& metrics, const engine::Responses& responses, VirtualTime now) const;
 

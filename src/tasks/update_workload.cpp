@@ -37,7 +37,7 @@ UpdateWorkload::UpdateWorkload(Setup setup)
       miner_models_(std::make_unique<MinerModels>()),
       // A run replaces this source by one that also keeps the account.
       release_source_([this](MinerIndex miner) {
-        return protocol::ReleaseDraws::of(setup_.seed, miner, current_round(), current_round());
+        return protocol::ReleaseDraws::of(setup_.seed, miner, current_round());
       }),
       participation_(participation_of(setup_)) {
   round_to_precision(parameters_);

@@ -179,28 +179,15 @@ def tables_of(config):
         return [list(csv.DictReader(file.read_text().splitlines())) for file in files]
 
 
-def lost_on_own_link(config):
-    """The rounds and miners whose own link loses a message. A star with the same seed draws the same losses."""
-    changes = {**DEADLINE, "/faults/loss": config.get("faults", {}).get("loss", {})}
-    *_, history = tables_of(network("miner", TRAININGS[0], changes, config["seed"]))
-    return {(row["round"], row["miner"]) for row in history if row["outcome"] == "lost"}
-
-
-def mark_readings(config, rounds, history):
-    """Gives each row "read": whether anybody could read its release, or None if the history does not tell."""
-    exchange = config.get("exchange", {}).get("type")
-    lost = lost_on_own_link(config) if exchange == "tree" else set()
+def mark_releases(config, rounds, history):
+    """Gives each row "is_released": whether its update has left the miner, or is in a trusted coordinator's sum."""
     given_up = {row["round"] for row in rounds if row.get("given_up") == "1"}
     for row in history:
-        if config["privacy"].keys() & {"secure_aggregation", "noise_by"}:
+        if "noise_by" in config["privacy"]:
             is_in_sum = row["outcome"] != "late" and row["round"] not in given_up
-            row["read"] = bool(row["arrived_s"]) and is_in_sum
-        elif row["arrived_s"] or not row["done_s"] or exchange not in ("tree", "all_reduce"):
-            row["read"] = bool(row["arrived_s"])
-        elif row["outcome"] in ("not_needed", "down"):
-            row["read"] = None  # Its first hop may have ended before the quorum or the crash.
+            row["is_released"] = bool(row["arrived_s"]) and is_in_sum
         else:
-            row["read"] = (row["round"], row["miner"]) not in lost
+            row["is_released"] = bool(row["done_s"])
 
 
 @functools.cache
@@ -209,8 +196,8 @@ def epsilon_of(rate, steps):
     return sm.calc("privacy", request)["epsilon"] if steps > 0 else 0
 
 
-def counted_epsilons(config, rounds, history, *, in_doubt):
-    """Each miner's epsilon by the history and the rules of the manual. `in_doubt` replaces a reading of None."""
+def counted_epsilons(config, rounds, history):
+    """Each miner's epsilon by the history and the rules of the manual."""
     privacy, training = config["privacy"], config["task"]["training"]
     of_records = privacy["unit"] == "record"
     rate, steps = (training.get("batch_share", 1), training.get("local_steps", 1)) if of_records else (1, 1)
@@ -223,7 +210,7 @@ def counted_epsilons(config, rounds, history, *, in_doubt):
 
     def releases(miner):
         of_miner = [row for row in history if int(row["miner"]) == miner]
-        read = [row for row in of_miner if (in_doubt if row["read"] is None else row["read"])]
+        read = [row for row in of_miner if row["is_released"]]
         if hides_miners:
             return len({row["round"] for row in read})
         if not remembers:
@@ -259,18 +246,15 @@ class PrivacyLaws(unittest.TestCase):
         cls.configs = [*KNOWN, *random_networks()]
 
     def test_epsilon_is_that_of_the_releases_in_the_history(self):
-        exact = 0
+        released = 0
         for config in self.configs:
             with self.subTest(config=json.dumps(config)):
                 miners, rounds, history = tables_of(config)
-                mark_readings(config, rounds, history)
+                mark_releases(config, rounds, history)
                 reported = np.array([float(miner["epsilon"]) for miner in miners])
-                least, most = (
-                    np.array(counted_epsilons(config, rounds, history, in_doubt=read)) for read in (False, True)
-                )
-                np.testing.assert_allclose(reported, np.clip(reported, least, most), rtol=1e-6)
-                exact += np.count_nonzero(least[least == most])
-        self.assertGreater(exact, MINERS * len(self.configs) * 3 / 4)
+                np.testing.assert_allclose(reported, counted_epsilons(config, rounds, history), rtol=1e-6)
+                released += np.count_nonzero(reported)
+        self.assertGreater(released, MINERS * len(self.configs) * 3 / 4)
 
     def test_no_two_releases_have_the_same_noise(self):
         seen = 0

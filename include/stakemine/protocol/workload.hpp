@@ -62,8 +62,8 @@ struct ReleaseDraws {
   KeyedRandom batches;  ///< chooses the records
   KeyedRandom noise;
 
-  /// \param round keys the noise. \param publication keys the batches.
-  [[nodiscard]] static ReleaseDraws of(std::uint64_t seed, MinerIndex miner, Round round, Round publication);
+  /// \param round keys the noise and the batches.
+  [[nodiscard]] static ReleaseDraws of(std::uint64_t seed, MinerIndex miner, Round round);
 };
 /// Returns the draws of the miner's release in the current round. Thread-safe.
 using ReleaseSource = std::function<ReleaseDraws(MinerIndex miner)>;

@@ -91,22 +91,27 @@ class SumIntegers {
   double grid_step_ = 0;
 };
 
+bool miners_share_noise(const RunParts& parts) {
+  const PrivacySetup& setup = *parts.setup.privacy;
+  return setup.config.clip && setup.config.noise_by == privacy::NoiseBy::miners && !setup.has_private_steps;
+}
+
 }  // namespace
+
+void count_missing_noise(RunParts& parts, const RoundState& round, std::uint64_t noise_shares) {
+  if (!miners_share_noise(parts) || parts.differential_privacy->noise() == 0) return;
+  const auto is_honest = [&](MinerIndex miner) { return parts.population.behavior(miner).is_honest(); };
+  const auto added_shares = static_cast<std::uint64_t>(std::ranges::count_if(round.plan.miner, is_honest));
+  parts.differential_privacy->count_noise_shares(round.plan.miner, added_shares, noise_shares);
+}
 
 MaskedSum add_masked_updates(RunParts& parts, RoundState& round, std::uint64_t noise_shares,
                              const BlockRunner& runner) {
   DifferentialPrivacy& protection = parts.differential_privacy.value();
   protection.read_weights();  // The noise depends on the current aggregation weights.
 
-  // Charge the privacy accounts.
   std::optional<Releases::SumNoise> shared_noise;
-  if (parts.setup.privacy->has_private_steps) {
-    // Each update has its own noise from local training, so charge each.
-    for (const MinerIndex miner : round.plan.miner) protection.releases().reveal_update(miner);
-  } else if (protection.config().noise_by == privacy::NoiseBy::miners) {
-    // The miners add the noise of the sum together, so charge the sum.
-    shared_noise = protection.releases().make_sum(round.plan.miner);
-  }
+  if (miners_share_noise(parts)) shared_noise = protection.releases().make_sum(round.plan.miner);
 
   MaskedSum result;
   const double total_weight = tree_sum(round.plan.weight);
@@ -117,19 +122,14 @@ MaskedSum add_masked_updates(RunParts& parts, RoundState& round, std::uint64_t n
 
   // `deviation` is the standard deviation of one miner's share of the noise. Only honest miners add their shares.
   const double deviation = shared_noise ? protection.noise() / std::sqrt(static_cast<double>(noise_shares)) : 0;
-  const auto is_honest = [&](MinerIndex miner) { return parts.population.behavior(miner).is_honest(); };
   const SumIntegers integers{parts, round, deviation};
-  if (deviation > 0) {
-    // Tell the accounting how many of the planned shares of the noise are really added.
-    const auto added_shares = static_cast<std::uint64_t>(std::ranges::count_if(round.plan.miner, is_honest));
-    protection.count_noise_shares(round.plan.miner, added_shares, noise_shares);
-    result.grid_step_per_noise = integers.grid_step() / deviation;
-  }
+  if (deviation > 0) result.grid_step_per_noise = integers.grid_step() / deviation;
+  count_missing_noise(parts, round, noise_shares);
 
   // Add up the weighted updates with their noise as integers, and turn the sums into the mean.
   const auto add_update = [&](std::size_t update, std::span<const double> values, std::span<std::uint64_t> sum) {
     const MinerIndex miner = round.plan.miner[update];
-    const bool follows_rules = is_honest(miner);
+    const bool follows_rules = parts.population.behavior(miner).is_honest();
     KeyedRandom rounding{parts.setup.seed, Purpose::grid_rounding, miner, round.number};
     std::optional<KeyedRandom> noise_draws;
     if (deviation > 0 && follows_rules) noise_draws = shared_noise->of_miner(miner);

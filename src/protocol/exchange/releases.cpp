@@ -8,8 +8,8 @@
 namespace stakemine::protocol {
 
 // Miner i draws with the key i + 1, because the coordinator has the key 0.
-ReleaseDraws ReleaseDraws::of(std::uint64_t seed, MinerIndex miner, Round round, Round publication) {
-  return {.batches = KeyedRandom{seed, Purpose::shard_shuffle, miner + 1U, publication},
+ReleaseDraws ReleaseDraws::of(std::uint64_t seed, MinerIndex miner, Round round) {
+  return {.batches = KeyedRandom{seed, Purpose::shard_shuffle, miner + 1U, round},
           .noise = KeyedRandom{seed, Purpose::privacy_noise, miner + 1U, round}};
 }
 
@@ -23,7 +23,8 @@ Releases::Releases(const Setup& setup, privacy::PrivacyAccount account)
       account_(std::move(account)),
       made_in_(setup.miners),
       uncharged_(setup.are_remembered ? setup.miners : 0),
-      ordered_(setup.is_asynchronous ? setup.miners : 0) {
+      ordered_(setup.is_asynchronous ? setup.miners : 0),
+      is_under_way_(ordered_.size()) {
   const bool is_consistent = setup.protects_single_updates || !setup.are_remembered;
   STAKEMINE_ASSERT(is_consistent, "the noise of a sum cannot hide what miners carry over from earlier rounds");
 }
@@ -44,35 +45,26 @@ Round Releases::order_update(MinerIndex miner) {
   return ++ordered_[miner];
 }
 
+// Each release gets new noise and new batches of records, as the accounting assumes.
 ReleaseDraws Releases::draws_of(MinerIndex miner) const {
-  if (setup_.is_asynchronous) {
-    // Key both the noise and the draw of records by the number of the miner's update.
-    const Round update_number = made_in_[miner];
-    return ReleaseDraws::of(setup_.seed, miner, update_number, update_number);
-  }
-  STAKEMINE_ASSERT(made_in_[miner] == round_, "there is no noise without a release");
-
-  // Each round gets new noise. Each publication gets new batches of records, as the accounting assumes. A round that
-  // was given up has published nothing, so the next round uses the same batches.
-  const Round next_publication = Round{publications_} + 1;
-  return ReleaseDraws::of(setup_.seed, miner, round_, next_publication);
+  STAKEMINE_ASSERT(setup_.is_asynchronous || made_in_[miner] == round_, "there is no noise without a release");
+  return ReleaseDraws::of(setup_.seed, miner, made_in_[miner]);
 }
 
-// Charges an update with its own noise as soon as it can be read. Charging at the end of the round would be too late:
-// by then, stages may have removed updates that the coordinator has already seen.
-void Releases::deliver_update(MinerIndex miner) {
+void Releases::send_update(MinerIndex miner) {
   const bool is_timely = setup_.is_asynchronous || made_in_[miner] == round_;
-  STAKEMINE_ASSERT(is_timely, "an update arrives in the round in which it was made");
-  if (setup_.protects_single_updates && !setup_.are_masked) reveal_update(miner);
-}
-
-void Releases::reveal_update(MinerIndex miner) {
+  STAKEMINE_ASSERT(is_timely, "an update is sent in the round in which it was made");
+  if (setup_.trusts_coordinator) return;
+  if (setup_.is_asynchronous) {
+    if (is_under_way_[miner] != 0) return;
+    is_under_way_[miner] = 1;
+  }
   if (uncharged_.empty()) {
     // No update depends on an earlier one, so charge only this one.
     account_.count(miner, 1U);
     return;
   }
-  // Charge this update together with the lost ones that it depends on.
+  // Charge this update together with the unsent ones that it depends on.
   const std::uint32_t releases = std::exchange(uncharged_[miner], 0U);
   account_.count(miner, releases);
 }
@@ -83,26 +75,30 @@ Releases::SumNoise Releases::make_sum(std::span<const MinerIndex> miners) {
   summed_in_ = round_;
   if (setup_.hides_participants) {
     account_.count_all();
-  } else {
+  } else if (setup_.trusts_coordinator) {
     account_.count(miners);
   }
   return SumNoise{*this};
 }
 
-double Releases::epsilon_after_next_round(std::span<const double> amounts) const {
+privacy::PrivacyAccount Releases::account_after_next_round(std::span<const double> amounts) const {
   privacy::PrivacyAccount revealed = account_;
   // With the noise of a sum, a miner's own noise multiplier depends on the amounts of all miners.
   if (!setup_.protects_single_updates) revealed.set_amounts(amounts);
-  // Charge the lost releases to this copy of the account, because the next updates will reveal them.
-  for (MinerIndex miner = 0; miner < uncharged_.size(); ++miner) revealed.count(miner, uncharged_[miner]);
-  constexpr std::uint32_t kFurtherRounds = 1;
-  return revealed.largest(kFurtherRounds).epsilon;
+  for (MinerIndex miner = 0; miner < setup_.miners; ++miner) {
+    // An update that is under way is the miner's next one, and has been charged.
+    if (setup_.is_asynchronous && is_under_way_[miner] != 0) continue;
+    // The next update also reveals the unsent ones that it depends on.
+    const std::uint32_t unsent = uncharged_.empty() ? 0 : uncharged_[miner];
+    revealed.count(miner, unsent + 1);
+  }
+  return revealed;
 }
 
 void Releases::serialize(Archive& archive) {
   archive(account_, publications_);
   if (setup_.are_remembered) archive(uncharged_);
-  if (setup_.is_asynchronous) archive(ordered_, round_);
+  if (setup_.is_asynchronous) archive(ordered_, is_under_way_, round_);
 }
 
 }  // namespace stakemine::protocol

@@ -3,9 +3,12 @@
 /// holds the data: a miner's update, or the sum of a round. Only this class hands out noise, each key of which it uses
 /// once, and only this class charges the account. What a stage does with a release afterwards changes nothing.
 ///
-///     protection        a release is made              and charged
-///     of each update    when a miner computes          when it arrives, with all lost ones that it depends on
-///     of the sum        when the noise is added to it  at once
+///     noise by          a release is made              and charged
+///     the miners        when a miner computes          when it leaves, with all unsent ones that it depends on
+///     the coordinator   when the noise is added to it  at once
+///
+/// A miner cannot know who reads an update that has left it. So the update is charged even if it is lost, late or
+/// stale, or if it is masked and its sum is given up. Copies of one message are one release.
 ///
 /// Let w be a miner's aggregation weight, n its number of records, C the `clip`, b the `batch_share`, and z the noise
 /// multiplier. With the unit `record`, an update is the sum of the clipped gradients of a batch, divided by b n. With
@@ -37,10 +40,10 @@ class Releases {
     std::uint64_t seed = 0;
     std::size_t miners = 0;
     bool protects_single_updates = true;  ///< false: only sums have enough noise
-    bool are_remembered = false;          ///< a miner's update depends on its earlier ones, even on lost ones
+    bool are_remembered = false;          ///< a miner's update depends on its earlier ones, even on unsent ones
     bool hides_participants = false;      ///< a sum costs every miner, at the rate at which it is drawn
     bool is_asynchronous = false;         ///< the updates of a miner are numbered, and not tied to rounds
-    bool are_masked = false;              ///< an update that arrives cannot be read yet
+    bool trusts_coordinator = false;      ///< it adds the noise, so only its sums are releases
   };
   /// The noise of a sum that has been charged.
   struct SumNoise {
@@ -72,20 +75,21 @@ class Releases {
   [[nodiscard]] Round ordered_updates(MinerIndex miner) const { return ordered_[miner]; }
   /// The next sum has a further draw of this miner's records.
   void count_further_draw(MinerIndex miner) { account_.count(miner, 1); }
-  /// The update that the miner has made in this round has arrived, so that it can be read.
-  void deliver_update(MinerIndex miner);
-  /// Charges an update that has its own noise: when it arrives, or when the masks of its sum are removed.
-  void reveal_update(MinerIndex miner);
-  /// Charges the sum of these miners' updates, at most once in a round.
+  /// The miner's latest update has left it. An asynchronous run may say so several times before end_order().
+  void send_update(MinerIndex miner);
+  /// In an asynchronous run, the coordinator waits no longer for the miner's latest update.
+  void end_order(MinerIndex miner) { is_under_way_[miner] = 0; }
+  /// Returns the noise for the sum of these miners' updates, at most once in a round. Charges the sum if the
+  /// coordinator adds the noise.
   [[nodiscard]] SumNoise make_sum(std::span<const MinerIndex> miners);
-  /// Ends a *publication*: a round that was not given up. The batches of records are drawn anew afterwards.
+  /// Ends a *publication*: a round that was not given up.
   void end_publication() { ++publications_; }
   [[nodiscard]] std::uint32_t publications() const { return publications_; }
 
   [[nodiscard]] const privacy::PrivacyAccount& account() const { return account_; }
-  /// The largest epsilon after one more round, if all its updates arrive.
+  /// The account after one more round, if all miners send an update in it.
   /// \param amounts has s (see above) for each miner, as for set_amounts().
-  [[nodiscard]] double epsilon_after_next_round(std::span<const double> amounts) const;
+  [[nodiscard]] privacy::PrivacyAccount account_after_next_round(std::span<const double> amounts) const;
   void set_amounts(std::span<const double> amounts) { account_.set_amounts(amounts); }
   void set_noise_multiplier(double multiplier) { account_.set_noise_multiplier(multiplier); }
   void serialize(Archive& archive);
@@ -96,6 +100,7 @@ class Releases {
   std::vector<Round> made_in_;            // [miners] the round of the latest update; its number if asynchronous
   std::vector<std::uint32_t> uncharged_;  // [miners] releases that the next update will reveal; empty if none can
   std::vector<Round> ordered_;            // [miners] in an asynchronous run; else empty
+  std::vector<std::uint8_t> is_under_way_;  // like ordered_: the latest update is charged, and still awaited
   Round round_ = 0;
   Round summed_in_ = 0;  // the round of the latest sum
   std::uint32_t publications_ = 0;

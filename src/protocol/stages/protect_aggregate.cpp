@@ -25,7 +25,7 @@ double weight_of_aggregate(const RoundState& round) {
 
 std::optional<Request> ProtectAggregate::begin(RoundState& round, engine::Context&) {
   privacy_.read_weights();
-  if (round.refusal.empty()) {  // A round that was given up costs nothing.
+  if (round.refusal.empty()) {  // A round that was given up has no sum.
     if (privacy_.config().noise_by == privacy::NoiseBy::coordinator) {
       add_noise(round);
     } else if (!round.aggregate.result.empty() && parts_.aggregator.rule().is_weighted_mean()) {

@@ -160,6 +160,7 @@ std::optional<Request> SecureAggregation::unmask(RoundState& round, engine::Cont
   std::vector<std::uint8_t> answered;
   for (const std::size_t member : ring_) answered.push_back(answered_[member]);
   if (!privacy::can_unmask(answered, plan_)) {
+    count_missing_noise(parts_, round, plan_.noise_shares);  // Late answers can still unmask the sum.
     give_up(round, "too few neighbours of a miner answered the last phase of secure aggregation", context.now());
     return finish(round);
   }
@@ -181,9 +182,6 @@ void SecureAggregation::give_up(RoundState& round, std::string reason, VirtualTi
   }
   keep_updates(round.plan, round.updates, {});
   round.refusal = std::move(reason);
-  // Later updates will show parts of these ones, so their records must be drawn anew.
-  if (parts_.differential_privacy && parts_.workload.remembers_releases())
-    parts_.differential_privacy->releases().end_publication();
   if (parts_.leadership && !parts_.leadership->round.has_leader_at(now)) return;  // No miner has dropped out.
   round.record.metrics.set(kGivenUp, 1);
   ++totals_.rounds_given_up;

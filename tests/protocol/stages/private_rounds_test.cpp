@@ -123,7 +123,7 @@ TEST_F(PrivateRounds, SecureAggregationTakesTheBytesAndTheTimeOfItsFormulas) {
               busy_s + training_s + unmasking_s + kAggregationPhases * seconds(run.travel), 1e-8);
 }
 
-TEST_F(PrivateRounds, ARoundThatWasGivenUpCostsNoPrivacyAndNamesTheMissing) {
+TEST_F(PrivateRounds, ARoundThatWasGivenUpCostsTheSentUpdatesAndNamesTheMissing) {
   privacy_.config.noise_multiplier = 2;
   ProtectAggregate protect{network_.parts()};
   run({4, 4, 4, 4, 4});
@@ -132,10 +132,18 @@ TEST_F(PrivateRounds, ARoundThatWasGivenUpCostsNoPrivacyAndNamesTheMissing) {
   EXPECT_GT(after_one, 0);
   run({0, 1, 2, 4, 4});
   StageRun{}.run(protect, round_);
-  EXPECT_EQ(*round_.record["epsilon"], after_one);
+  EXPECT_DOUBLE_EQ(*round_.record["epsilon"], privacy::epsilon_of({1, 2, 2}, privacy_.config.delta));
   EXPECT_THAT(round_.last_refusal, testing::HasSubstr("dropped out"));
   ASSERT_EQ(outcome_.secure_aggregation->given_up.size(), 1U);
   EXPECT_THAT(outcome_.secure_aggregation->given_up[0].missing, testing::ElementsAre(0, 1, 2));
+}
+
+TEST_F(PrivateRounds, ARoundThatWasGivenUpBeforeAnyUpdateCostsNothing) {
+  privacy_.config.noise_multiplier = 2;
+  ProtectAggregate protect{network_.parts()};
+  run({0, 1, 1, 4, 4});
+  StageRun{}.run(protect, round_);
+  EXPECT_EQ(*round_.record["epsilon"], 0);
 }
 
 TEST_F(PrivateRounds, ABudgetEndsTheRunBeforeItIsExceeded) {
