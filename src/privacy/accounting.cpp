@@ -17,11 +17,6 @@ double proven_epsilon(double divergence, double order, double delta) {
   return divergence + std::log1p(-1 / order) - std::log(delta * order) / (order - 1);
 }
 
-double divergence_of(const Exposure& exposure, double order) {
-  if (exposure.rounds == 0) return 0;
-  return exposure.rounds * renyi_divergence(exposure.rate, exposure.noise_multiplier, order);
-}
-
 std::vector<double> make_default_orders() {
   std::vector<double> orders;
   constexpr int kFirstTenth = 11, kLastTenth = 109, kFirstWhole = 11, kLastWhole = 64;
@@ -32,6 +27,11 @@ std::vector<double> make_default_orders() {
 }
 
 }  // namespace
+
+double divergence_of(const Exposure& exposure, double order) {
+  if (exposure.rounds == 0) return 0;
+  return exposure.rounds * renyi_divergence(exposure.rate, exposure.noise_multiplier, order);
+}
 
 std::span<const double> default_orders() {
   static const std::vector<double> orders = make_default_orders();
@@ -99,11 +99,17 @@ double least_epsilon(double delta) {
   return std::max(0.0, least);
 }
 
-double required_noise(double rate, double rounds, double epsilon, double delta) {
+double required_noise(double rate, double rounds, double epsilon, double delta, std::span<const double> earlier) {
   STAKEMINE_ASSERT(epsilon > least_epsilon(delta), "no noise is enough for a smaller epsilon");
   if (rate == 0 || rounds == 0) return 0;
   EpsilonSearch search{delta};
-  const auto suffices = [&](double noise) { return search.epsilon_of({rate, noise, rounds}) <= epsilon; };
+  const auto suffices = [&](double noise) {
+    const auto total = [&](std::size_t index) {
+      const double before = earlier.empty() ? 0 : earlier[index];
+      return before + divergence_of({rate, noise, rounds}, default_orders()[index]);
+    };
+    return search.epsilon_of_sum(total) <= epsilon;
+  };
   double too_little = 1, enough = 1;
   while (!suffices(enough)) enough *= 2;
   while (suffices(too_little)) too_little /= 2;

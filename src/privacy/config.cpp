@@ -61,7 +61,9 @@ const config::ObjectDescription& PrivacyConfig::description() {
                  "Required if the task has records.",
                  {.range = config::above(0)})
           .field("budget", &Self::budget,
-                 "The largest epsilon that any miner may lose. The run ends before a round that would exceed it.",
+                 "The largest epsilon that any unit may lose, together with the runs that trained the model of "
+                 "start_from. With the unit record and a group_column, it holds for all rows of a group together. The "
+                 "run ends before a round that would exceed it.",
                  {.range = config::above(0)})
           .field("noise_multiplier", &Self::noise_multiplier,
                  "Standard deviation of the noise, relative to the most that one unit can add. Default: as much as all "

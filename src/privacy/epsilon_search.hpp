@@ -10,6 +10,9 @@
 
 namespace stakemine::privacy {
 
+/// The Rényi divergence of this order, summed over the rounds.
+[[nodiscard]] double divergence_of(const Exposure& exposure, double order);
+
 /// Not thread-safe.
 class EpsilonSearch {
  public:

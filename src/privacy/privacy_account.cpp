@@ -52,14 +52,6 @@ std::vector<Exposure> PrivacyAccount::largest_exposures(std::uint32_t further) c
   return exposures;
 }
 
-double PrivacyAccount::required_noise(double budget, double rounds) const {
-  double noise = 0;
-  for (const Exposure& exposure : largest_exposures(0))
-    noise = std::max(
-        noise, privacy::required_noise(exposure.rate, rounds * steps_, budget, delta_) / exposure.noise_multiplier);
-  return noise;
-}
-
 void PrivacyAccount::count(std::span<const MinerIndex> miners) {
   for (const MinerIndex miner : miners) ++rounds_[miner];
 }
@@ -68,9 +60,13 @@ void PrivacyAccount::count_all() {
   for (std::uint32_t& rounds : rounds_) ++rounds;
 }
 
-PrivacyAccount::Largest PrivacyAccount::largest(std::uint32_t further) const {
+std::uint32_t PrivacyAccount::most_rounds() const {
+  return rounds_.empty() ? 0 : std::ranges::max(rounds_);
+}
+
+PrivacyAccount::Largest PrivacyAccount::largest() const {
   Largest most;
-  for (Exposure exposure : largest_exposures(further)) {
+  for (Exposure exposure : largest_exposures(0)) {
     exposure.noise_multiplier *= noise_multiplier_;
     const double epsilon = epsilon_of(exposure, delta_);
     if (epsilon > most.epsilon) most = {exposure, epsilon};

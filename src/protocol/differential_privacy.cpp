@@ -7,7 +7,7 @@
 #include "protocol/exchange/side_channel.hpp"
 
 #include <algorithm>
-#include <cmath>
+#include <array>
 #include <limits>
 
 #include <fmt/core.h>
@@ -20,18 +20,18 @@ std::vector<double> unit_rates(const PrivacySetup& setup, std::size_t miners) {
   return std::vector<double>(miners, setup.config.unit == privacy::Unit::record ? setup.record_rate : 1);
 }
 
-// A step draws at least one of k records with the probability 1 − (1 − q)^k, and they then add at most k times as much
-// as one. They may lie with any miners, so the least noise and the most rounds of all miners count.
-privacy::Exposure exposure_of_group(const privacy::PrivacyAccount& account, const PrivacySetup& setup) {
-  const auto records = static_cast<double>(setup.group_rows);
-  privacy::Exposure group{.rate = 1 - std::pow(1 - setup.record_rate, records),
-                          .noise_multiplier = account.noise_multiplier() / records};
-  for (MinerIndex miner = 0; miner < account.miners(); ++miner)
-    group.rounds = std::max(group.rounds, account.published_about(miner).rounds);
-  return group;
+}  // namespace
+
+privacy::BudgetedLoss budgeted_loss(const PrivacySetup& setup) {
+  const auto& earlier = setup.group_rows > 1 ? setup.earlier_group_divergences : setup.earlier_divergences;
+  return {setup.group_rows, earlier, setup.config.delta};
 }
 
-}  // namespace
+double noise_of_single_updates(const PrivacySetup& setup, Round updates) {
+  privacy::PrivacyAccount of_one_miner{unit_rates(setup, 1), setup.config.delta, setup.record_steps};
+  of_one_miner.set_amounts(std::array{1.0});
+  return budgeted_loss(setup).required_noise(of_one_miner, setup.config.budget.value(), static_cast<double>(updates));
+}
 
 DifferentialPrivacy::DifferentialPrivacy(const PrivacySetup& setup, std::uint64_t seed, Round rounds,
                                          const Assigner& assigner, Workload& workload)
@@ -50,20 +50,22 @@ DifferentialPrivacy::DifferentialPrivacy(const PrivacySetup& setup, std::uint64_
                  .trusts_coordinator = setup.config.noise_by == privacy::NoiseBy::coordinator},
                 {hides_participants() ? participation_ : unit_rates(setup, amounts_.size()), setup.config.delta,
                  setup.record_steps}),
-      total_(setup.earlier_divergences, setup.config.delta) {
+      total_(setup.earlier_divergences, setup.config.delta),
+      budgeted_(budgeted_loss(setup)) {
   workload.draw_releases_from([this](MinerIndex miner) { return releases_.draws_of(miner); });
   read_weights();
   const std::optional<double> budget = setup.config.budget;
   if (setup.config.noise_multiplier) {
     releases_.set_noise_multiplier(*setup.config.noise_multiplier);
   } else if (budget) {
-    releases_.set_noise_multiplier(releases_.account().required_noise(*budget, static_cast<double>(rounds)));
+    releases_.set_noise_multiplier(budgeted_.required_noise(releases_.account(), *budget, static_cast<double>(rounds)));
   }
   if (is_spent())
     throw UserError(
-        fmt::format("/privacy/budget: {} does not allow a single round, which costs {:.4g}; expected a "
-                    "larger budget or noise_multiplier",
-                    *budget, releases_.account_after_next_round(amounts_).largest().epsilon));
+        fmt::format("/privacy/budget: {} does not allow a single round, after which {} is {:.4g}; expected a larger "
+                    "budget or noise_multiplier",
+                    *budget, setup.group_rows > 1 ? "the epsilon of a group" : "epsilon",
+                    budgeted_epsilon_after_next_round()));
 }
 
 bool DifferentialPrivacy::hides_participants() const {
@@ -121,9 +123,12 @@ std::optional<double> DifferentialPrivacy::expected_weight(Round round) const {
   return expected > 0 ? std::optional{expected} : std::nullopt;
 }
 
+double DifferentialPrivacy::budgeted_epsilon_after_next_round() const {
+  return budgeted_.epsilon(releases_.account_after_next_round(current_amounts()));
+}
+
 bool DifferentialPrivacy::is_spent() const {
-  if (!setup_.config.budget) return false;
-  return releases_.account_after_next_round(current_amounts()).largest().epsilon > *setup_.config.budget;
+  return setup_.config.budget && budgeted_epsilon_after_next_round() > *setup_.config.budget;
 }
 
 std::uint32_t DifferentialPrivacy::affordable_releases() const {
@@ -131,7 +136,7 @@ std::uint32_t DifferentialPrivacy::affordable_releases() const {
   if (!setup_.config.budget) return UINT32_MAX;
   std::uint32_t count = 0;
   for (std::uint32_t bit = kHighestBit; bit > 0; bit /= 2)
-    if (releases_.account().largest(count + bit).epsilon <= *setup_.config.budget) count += bit;
+    if (budgeted_.epsilon(releases_.account(), count + bit) <= *setup_.config.budget) count += bit;
   return count;
 }
 
@@ -152,6 +157,14 @@ double DifferentialPrivacy::epsilon() const {
   return has_leaked() ? std::numeric_limits<double>::infinity() : total_.largest_epsilon(releases_.account());
 }
 
+void DifferentialPrivacy::report_group(PrivacyOutcome& outcome) const {
+  const double delta = setup_.config.delta;
+  outcome.group_divergences = budgeted_.divergences(releases_.account(), total_.least_noise_share());
+  const double epsilon = privacy::epsilon_of_divergences(outcome.group_divergences, delta);
+  outcome.group_epsilon = epsilon;
+  outcome.group_best_guess = privacy::best_guess(epsilon, delta, outcome.group_divergences.front());
+}
+
 PrivacyOutcome DifferentialPrivacy::outcome() const {
   const double delta = setup_.config.delta;
   const privacy::PrivacyAccount::Largest most = releases_.account().largest();
@@ -161,23 +174,20 @@ PrivacyOutcome DifferentialPrivacy::outcome() const {
                          .epsilon_at_mean_rate = {},
                          .divergences = total_.largest_divergences(releases_.account()),
                          .planned_epsilon = most.epsilon,
-                         .least_noise_share = total_.least_noise_share()};
+                         .least_noise_share = total_.least_noise_share(),
+                         .most_releases = releases_.account().most_rounds()};
   if (has_leaked()) {
     std::ranges::fill(outcome.epsilons, outcome.epsilon);
     std::ranges::fill(outcome.divergences, outcome.epsilon);
     outcome.best_guess = 1;
     return outcome;
   }
+  if (setup_.group_rows > 1) report_group(outcome);
   if (!total_.is_as_planned()) {
     outcome.best_guess = privacy::best_guess(outcome.epsilon, delta, outcome.divergences.front());
     return outcome;
   }
   outcome.best_guess = privacy::measure_loss(most.exposure, delta).best_guess;
-  if (setup_.group_rows > 1) {
-    const privacy::PrivacyLoss loss = privacy::measure_loss(exposure_of_group(releases_.account(), setup_), delta);
-    outcome.group_epsilon = loss.epsilon;
-    outcome.group_best_guess = loss.best_guess;
-  }
   if (const std::optional<double> drawn = assigner_.mean_participation(); drawn && !setup_.is_asynchronous) {
     const double rate = *drawn * (setup_.config.unit == privacy::Unit::record ? setup_.record_rate : 1);
     outcome.epsilon_at_mean_rate =

@@ -7,6 +7,7 @@
 #include "stakemine/protocol/privacy_setup.hpp"
 #include "stakemine/protocol/workload.hpp"
 
+#include "privacy/budgeted_loss.hpp"
 #include "privacy/total_loss.hpp"
 #include "protocol/exchange/releases.hpp"
 
@@ -14,6 +15,11 @@
 #include <vector>
 
 namespace stakemine::protocol {
+
+/// The loss that the budget of this setup limits.
+[[nodiscard]] privacy::BudgetedLoss budgeted_loss(const PrivacySetup& setup);
+/// The least noise multiplier that keeps the budget if each miner adds all the noise to each of so many updates.
+[[nodiscard]] double noise_of_single_updates(const PrivacySetup& setup, Round updates);
 
 /// Not thread-safe, except for const functions.
 class DifferentialPrivacy {
@@ -39,8 +45,8 @@ class DifferentialPrivacy {
   /// The sum of these miners' updates has been charged, but has got only `added` of its `planned` shares of noise.
   void count_noise_shares(std::span<const MinerIndex> miners, std::uint64_t added, std::uint64_t planned);
   [[nodiscard]] double epsilon() const;
-  /// Whether another round might exceed the budget, with the weights of this moment. The budget is for this run's
-  /// rounds, and the coordinator cannot see that noise is missing.
+  /// Whether another round might exceed the budget, with the weights of this moment. The coordinator cannot see that
+  /// noise is missing.
   [[nodiscard]] bool is_spent() const;
   /// How many more releases the budget allows each miner.
   [[nodiscard]] std::uint32_t affordable_releases() const;
@@ -51,6 +57,8 @@ class DifferentialPrivacy {
  private:
   [[nodiscard]] std::vector<double> current_amounts() const;
   [[nodiscard]] bool has_leaked() const;
+  [[nodiscard]] double budgeted_epsilon_after_next_round() const;
+  void report_group(PrivacyOutcome& outcome) const;
 
   PrivacySetup setup_;
   const Assigner& assigner_;
@@ -60,6 +68,7 @@ class DifferentialPrivacy {
   double largest_amount_ = 0;
   Releases releases_;
   privacy::TotalLoss total_;
+  privacy::BudgetedLoss budgeted_;
 };
 
 }  // namespace stakemine::protocol

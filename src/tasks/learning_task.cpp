@@ -148,6 +148,7 @@ std::string rating_rows_in(const learning::Dataset& data) {
 }  // namespace
 
 void LearningTask::load(const TaskRequest& request) {
+  if (data_ != nullptr) return;
   const auto placement = options_.placement.make();
   const auto source = options_.data.make();
   const bool keeps_a_part = request.ranks->count() > 1 && placement->is_miner_held();
@@ -201,7 +202,7 @@ void LearningTask::load(const TaskRequest& request) {
 }
 
 std::unique_ptr<protocol::Workload> LearningTask::build(const TaskRequest& request) {
-  if (data_ == nullptr) load(request);
+  load(request);
   check_poison(request, *data_);
   const std::string predicted =
       data_->class_names.empty() ? "a number to predict" : fmt::format("{} classes", data_->class_names.size());

@@ -36,9 +36,8 @@ UpdateWorkload::UpdateWorkload(Setup setup)
       state_(setup_.training->state_size(parameters_.size())),
       miner_models_(std::make_unique<MinerModels>()),
       // A run replaces this source by one that also keeps the account.
-      release_source_([this](MinerIndex miner) {
-        return protocol::ReleaseDraws::of(setup_.seed, miner, current_round());
-      }),
+      release_source_(
+          [this](MinerIndex miner) { return protocol::ReleaseDraws::of(setup_.seed, miner, current_round()); }),
       participation_(participation_of(setup_)) {
   round_to_precision(parameters_);
   if (training_memory() > 0 || setup_.compressor.has_residual()) memory_.resize(miner_count());

@@ -5,9 +5,12 @@
 #include "stakemine/privacy/attacks.hpp"
 #include "stakemine/privacy/fixed_point.hpp"
 
+#include "privacy/budgeted_loss.hpp"
+
 #include <algorithm>
 #include <cmath>
 #include <limits>
+#include <numbers>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -28,7 +31,8 @@ TEST(PrivacyAccount, GivesEachMinerItsOwnEpsilon) {
   const double light = epsilon_of({0.1, 6, 2}, kDelta), heavy = epsilon_of({0.1, 1.5, 1}, kDelta);
   EXPECT_THAT(account.epsilons(), ElementsAre(light, heavy, 0));
   EXPECT_EQ(account.largest().epsilon, std::max(light, heavy));
-  EXPECT_EQ(account.largest(1).epsilon, epsilon_of({0.1, 1.5, 2}, kDelta));
+  const BudgetedLoss loss{1, {}, kDelta};
+  EXPECT_EQ(loss.epsilon(account, 1), epsilon_of({0.1, 1.5, 2}, kDelta));
 }
 
 TEST(PrivacyAccount, InterpolatesAmongManyRatesToElevenDigits) {
@@ -71,10 +75,35 @@ TEST(PrivacyAccount, ComparesAllMinersWithTheLargestEpsilon) {
 TEST(PrivacyAccount, FindsTheNoiseThatKeepsEverybodyToTheBudget) {
   PrivacyAccount account{{0.5, 0.1, 0.9}, kDelta};
   account.set_amounts(std::vector<double>{1, 2, 0.5});
-  account.set_noise_multiplier(account.required_noise(2, 40));
+  account.set_noise_multiplier(BudgetedLoss{1, {}, kDelta}.required_noise(account, 2, 40));
   for (int round = 0; round < 40; ++round) account.count_all();
   EXPECT_LE(account.largest().epsilon, 2);
   EXPECT_GT(account.largest().epsilon, 1.999);
+}
+
+// The reference integrates the divergence of k records, of which a binomial number is drawn, against normal noise.
+TEST(DivergencesOfGroup, BoundThoseOfABinomialNumberOfRecords) {
+  constexpr std::uint64_t kRows = 3;
+  constexpr double kRate = 0.2, kNoise = 4, kStep = 0.01;
+  const std::vector<double> chances{0.512, 0.384, 0.096, 0.008};
+  const std::vector<double> bounds = divergences_of_group(measure_loss({kRate, kNoise, 1}, kDelta).divergences, kRows);
+  for (std::size_t index = 0; default_orders()[index] <= 16; ++index) {
+    const double order = default_orders()[index];
+    double mean = 0;
+    for (int point = -2000; point < 4000; ++point) {
+      const double x = point * kStep;
+      double ratio = 0;
+      for (std::size_t drawn = 0; drawn <= kRows; ++drawn) {
+        const double shift = static_cast<double>(drawn) / kNoise;
+        ratio += chances[drawn] * std::exp(shift * x - shift * shift / 2);
+      }
+      mean += std::exp(order * std::log(ratio) - x * x / 2) * kStep / std::sqrt(2 * std::numbers::pi);
+    }
+    const double exact = std::log(mean) / (order - 1);
+    EXPECT_GE(bounds[index], exact) << "order " << order;
+    EXPECT_LE(bounds[index], 3 * exact) << "order " << order;
+  }
+  EXPECT_TRUE(std::isinf(bounds.back()));
 }
 
 TEST(FixedPoint, SumsFitAndWrapAround) {

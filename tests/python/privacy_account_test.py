@@ -12,6 +12,7 @@ import stakemine as sm
 import numpy as np
 
 SECURE = {"clip": 1, "budget": 1, "secure_aggregation": {"dropout": 0, "colluding": 0}}
+NOISY = {"clip": 1, "noise_multiplier": 20}
 RIDERS = [{"count": 4}, {"count": 6, "behavior": "free_rider"}]
 
 
@@ -92,14 +93,10 @@ class StartingModels(unittest.TestCase):
         second = run(privacy, training=training, start_from=self.first)
         self.assertNotEqual(first.rounds.participants.tolist(), second.rounds.participants.tolist())
 
-    def test_exceed_a_budget_with_a_warning(self):
-        run(SECURE, self.first)
-        self.assertRegex(warnings_of(run(SECURE, start_from=self.first)), "epsilon is 1.4.* already had 1;")
-
     def test_without_an_account_get_a_warning_in_all_later_runs(self):
         for earlier in (None, {"unit": "miner", "clip": 1, "budget": 1}):
             run(earlier, self.first)
-            for made in (run(SECURE, self.second, start_from=self.first), run(SECURE, start_from=self.second)):
+            for made in (run(NOISY, self.second, start_from=self.first), run(NOISY, start_from=self.second)):
                 self.assertIn("epsilon does not count all", warnings_of(made))
 
     def test_with_a_damaged_account_are_refused(self):

@@ -78,7 +78,7 @@ FILES = {
     "trace.csv": "node,down_from,down_until\n0,9000,9001\n",
     "hosts.gml": 'graph [ node [ id 0 host_bandwidth_up "1 Gbit" ] node [ id 1 ] edge [ source 0 target 1 ] ]',
 }
-EARLIER_RUNS = {"public": LEARNING, "private": LEARNING | privacy()}
+EARLIER_RUNS = {"public": LEARNING}
 
 SHARED_DATA = learning(placement="coordinator")
 BUDGET = {"privacy": {"clip": 1, "budget": 1}}
@@ -194,7 +194,6 @@ PLANTED = FEW_PLANTED | {
     | {"exchange": {"compression": [{"type": "quantize", "bits": 4}]}},
     "budget is unused": LEARNING | BUDGET | {"rounds": 60} | asynchronous(1),
     "stored no epsilon": learning(start_from="public") | privacy(),
-    "limits only this run": learning(start_from="private") | BUDGET,
     # These warnings are about rounds and links.
     "no miner can finish shard": PLAIN
     | {"task": PLAIN["task"] | {"shard_time": {"type": "uniform", "minimum": 5, "maximum": 9}}}

@@ -5,12 +5,12 @@ import math
 import shutil
 import unittest
 from collections import Counter
-from pathlib import Path
 from statistics import NormalDist
 
 from table_files import InFolder, write_csv
 
 DELTA = 1e-5
+NOISE_OF_EPSILON_1 = 40.4539  # for a row in 100 steps
 
 
 def visits(most_rows, rounds, privacy, training=None, **data):
@@ -61,7 +61,7 @@ class Patients(InFolder):
 
     def test_full_batches_divide_the_noise_by_the_rows(self):
         for rows, epsilon in ((2, 2.14), (20, 34.55)):
-            found = self.privacy(visits(rows, 100, {"budget": 1}))
+            found = self.privacy(visits(rows, 100, {"noise_multiplier": NOISE_OF_EPSILON_1}))
             self.assertEqual(found["group_rows"], rows)
             self.assertAlmostEqual(found["group_epsilon"], epsilon, 2)
             self.assertGreaterEqual(found["group_best_guess"], NormalDist().cdf(5 * rows / found["noise_multiplier"]))
@@ -84,12 +84,12 @@ class Patients(InFolder):
             self.assertLess(found["epsilon"], exact)
             self.assertLess(exact, found["group_epsilon"])
 
-    def test_after_an_earlier_run_only_the_rows_are_known(self):
-        config = visits(5, 2, {"budget": 1})
+    def test_it_includes_an_earlier_run(self):
+        both = self.privacy(visits(5, 4, {"noise_multiplier": 20}))
+        config = visits(5, 2, {"noise_multiplier": 20})
         self.run_config(config)
         config["task"]["start_from"] = shutil.copy("run/model.json", "first.json")
-        self.assertNotIn("group_epsilon", self.privacy(config))
-        self.assertIn("more for a group of up to 5 rows", Path("run/report.html").read_text())
+        self.assertAlmostEqual(self.privacy(config)["group_epsilon"], both["group_epsilon"])
 
 
 if __name__ == "__main__":

@@ -85,6 +85,7 @@ struct Dataset {
   std::uint64_t copied_test_rows = 0;   ///< those that equal a training row, unless chance explains them
   /// Rows on which updates are rated, and which are neither trained on nor tested. Null: the test rows serve for that.
   std::shared_ptr<const Dataset> rating_rows{};
+  bool has_earlier_rows = false;  ///< whether the model of "start_from" recognises its training rows here
 
   [[nodiscard]] bool is_narrow() const { return !narrow.empty() || kept_narrow != nullptr; }
   [[nodiscard]] std::size_t rows() const { return features.rows; }

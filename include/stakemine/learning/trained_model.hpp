@@ -39,6 +39,10 @@ struct StoredPrivacy {
   std::string unit;                 ///< "record" or "miner"
   std::vector<double> divergences;  ///< Rényi divergences of the orders privacy::default_orders()
   bool is_complete = true;          ///< false: the first of these runs began with a model that had no such account
+  /// With "group_column": the most rows of a group, and their divergences together. The list ends before the first
+  /// order without a finite bound. Older files have neither.
+  std::optional<std::uint64_t> group_rows = std::nullopt;
+  std::optional<std::vector<double>> group_divergences = std::nullopt;
   static const config::ObjectDescription& description();
 };
 

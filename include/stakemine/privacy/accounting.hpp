@@ -51,7 +51,9 @@ struct PrivacyLoss {
 [[nodiscard]] double least_epsilon(double delta);
 
 /// The least noise multiplier, within 1e-6 of itself, for which epsilon_of() does not exceed `epsilon`. \param epsilon
-/// must be above least_epsilon(delta).
-[[nodiscard]] double required_noise(double rate, double rounds, double epsilon, double delta);
+/// must be above least_epsilon(delta), and above the epsilon of `earlier`. \param earlier [default orders] divergences
+/// that are added to those of the rounds; empty: 0.
+[[nodiscard]] double required_noise(double rate, double rounds, double epsilon, double delta,
+                                    std::span<const double> earlier = {});
 
 }  // namespace stakemine::privacy

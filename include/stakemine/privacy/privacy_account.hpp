@@ -27,10 +27,7 @@ class PrivacyAccount {
   /// Standard deviation of the noise, divided by the largest amount.
   void set_noise_multiplier(double noise_multiplier) { noise_multiplier_ = noise_multiplier; }
   [[nodiscard]] double noise_multiplier() const { return noise_multiplier_; }
-
-  /// The least noise multiplier with which nobody loses more than `budget` in this many rounds. \param budget above
-  /// least_epsilon(delta).
-  [[nodiscard]] double required_noise(double budget, double rounds) const;
+  [[nodiscard]] double steps() const { return steps_; }
 
   /// Counts a round for these miners.
   void count(std::span<const MinerIndex> miners);
@@ -43,10 +40,14 @@ class PrivacyAccount {
     Exposure exposure{.rate = 0};
     double epsilon = 0;
   };
-  /// \param further number of rounds to add for every miner.
-  [[nodiscard]] Largest largest(std::uint32_t further = 0) const;
+  [[nodiscard]] Largest largest() const;
+  /// The exposures that are not below another one in every respect. Their noise multiplier is relative to
+  /// noise_multiplier(). \param further number of rounds to add for every miner.
+  [[nodiscard]] std::vector<Exposure> largest_exposures(std::uint32_t further) const;
   /// [miners]
   [[nodiscard]] std::vector<double> epsilons() const;
+  /// The largest number of rounds that were counted for any miner.
+  [[nodiscard]] std::uint32_t most_rounds() const;
   [[nodiscard]] std::size_t miners() const { return rates_.size(); }
   /// What was published about a unit of this miner.
   [[nodiscard]] Exposure published_about(MinerIndex miner) const {
@@ -57,10 +58,6 @@ class PrivacyAccount {
   void serialize(Archive& archive) { archive(rounds_, shares_); }
 
  private:
-  /// The exposures that are not below another one in every respect. Their noise multiplier is relative to
-  /// noise_multiplier_.
-  [[nodiscard]] std::vector<Exposure> largest_exposures(std::uint32_t further) const;
-
   std::vector<double> rates_;
   std::vector<std::uint32_t> rounds_;  // [miners] number of rounds that were counted
   std::vector<double> shares_;         // [miners] amount divided by the largest one

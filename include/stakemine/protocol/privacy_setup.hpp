@@ -26,6 +26,8 @@ struct PrivacySetup {
   /// If secure aggregation adds up quantised updates: the bits of a miner's number, and those of a sum. Otherwise 0.
   unsigned grid_bits = 0, sum_bits = 0;
   std::uint64_t group_rows = 1;  ///< the most records that belong to one patient or other group
+  /// As earlier_divergences, but for group_rows records together. Empty if group_rows is 1.
+  std::vector<double> earlier_group_divergences{};
 
   /// Whether each update has as much noise as it needs alone.
   [[nodiscard]] bool protects_single_updates() const { return has_private_steps || config.protects_single_updates(); }
@@ -42,9 +44,10 @@ struct PrivacyOutcome {
   std::vector<double> divergences{};           ///< [default orders] the largest of any miner
   double planned_epsilon = 0;                  ///< of this run alone, if all sums had their full noise
   double least_noise_share = 1;                ///< the smallest share of the planned variance that a sum had
-  /// Upper bounds for PrivacySetup::group_rows records together. Absent for a single record, with an earlier account,
-  /// and if noise was missing.
+  /// Upper bounds for PrivacySetup::group_rows records together. Absent or empty for a single record.
   std::optional<double> group_epsilon{}, group_best_guess{};
+  std::vector<double> group_divergences{};
+  std::uint64_t most_releases = 0;  ///< the largest number that was counted for any miner in this run
 };
 
 /// Totals of a phase of secure aggregation.

@@ -150,6 +150,8 @@ class LearningTask final : public Task {
   [[nodiscard]] std::string summary() const override { return summary_; }
   [[nodiscard]] TaskNeeds needs() const override;
 
+  /// Loads the data and the model of "start_from", unless that has been done. build() calls it.
+  void load(const TaskRequest& request);
   /// The prepared rows and who holds them. Available after build().
   [[nodiscard]] const std::shared_ptr<const learning::Dataset>& data() const { return data_; }
   [[nodiscard]] const learning::Partition& partition() const { return partition_; }
@@ -164,8 +166,6 @@ class LearningTask final : public Task {
   [[nodiscard]] LearningTask with_training(config::Choice<learning::Training> training) const;
 
  private:
-  void load(const TaskRequest& request);
-
   Options options_;
   std::shared_ptr<const learning::Dataset> data_;
   learning::Partition partition_;

@@ -90,7 +90,9 @@ struct NetworkRun : protocol::RunOutcome {
                                                     const incentive::RewardRule& reward);
 /// How the protocol and the task protect updates; nothing without the section "privacy".
 [[nodiscard]] std::optional<protocol::PrivacySetup> privacy_setup(const ExperimentConfig& config);
-[[nodiscard]] std::optional<tasks::UpdateProtection> update_protection(const ExperimentConfig& config);
+/// Adds the protection of updates to a request that is otherwise complete. It loads the task, because the noise for a
+/// budget depends on the groups of rows and on the starting model. \throws UserError if no budget is left.
+void protect_updates(const Network& network, tasks::TaskRequest& request);
 /// Reports what the run protected; nullopt without the section "privacy".
 [[nodiscard]] std::optional<PrivacyReport> report_privacy(const Network& network, const NetworkRun& run);
 /// Calls the miners of rounds that were given up by their names, once the result has those of the data.

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/tree_sum.hpp"
 #include "stakemine/learning/config.hpp"
-#include "stakemine/privacy/accounting.hpp"
 #include "stakemine/statistics/statistics.hpp"
 
 #include "experiment/setup/carried_privacy.hpp"
 #include "experiment/setup/common_grid.hpp"
 #include "experiment/run/network_run.hpp"
+#include "protocol/differential_privacy.hpp"
 
 #include <algorithm>
 #include <array>
@@ -91,19 +91,19 @@ std::optional<protocol::PrivacySetup> privacy_setup(const ExperimentConfig& conf
                                 .sum_bits = grid.sum_bits};
 }
 
-std::optional<tasks::UpdateProtection> update_protection(const ExperimentConfig& config) {
-  if (!config.privacy || !config.privacy->clip) return std::nullopt;
+void protect_updates(const Network& network, tasks::TaskRequest& request) {
+  const ExperimentConfig& config = network.config;
+  if (!config.privacy || !config.privacy->clip) return;
   const privacy::PrivacyConfig& privacy = *config.privacy;
-  tasks::UpdateProtection protection{.unit = privacy.unit, .clip = *privacy.clip};
-  if (!privacy_setup(config)->protects_single_updates()) return protection;
-  const double rate = privacy.unit == privacy::Unit::record ? record_rate_of(config) : 1;
+  request.protection = {.unit = privacy.unit, .clip = *privacy.clip};
+  if (auto* const task = dynamic_cast<tasks::LearningTask*>(network.task.get())) task->load(request);
+  const protocol::PrivacySetup setup = continued_privacy_setup(network).value();
+  if (!setup.protects_single_updates()) return;
   if (privacy.noise_multiplier) {
-    protection.noise_multiplier = *privacy.noise_multiplier;
+    request.protection->noise_multiplier = *privacy.noise_multiplier;
   } else if (privacy.budget) {
-    const double steps = static_cast<double>(config.rounds) * static_cast<double>(record_steps_of(config));
-    protection.noise_multiplier = privacy::required_noise(rate, steps, *privacy.budget, privacy.delta);
+    request.protection->noise_multiplier = protocol::noise_of_single_updates(setup, config.rounds);
   }
-  return protection;
 }
 
 std::optional<PrivacyReport> report_privacy(const Network& network, const NetworkRun& run) {

@@ -304,28 +304,29 @@ std::unique_ptr<protocol::Workload> build_workload(const Network& network, const
   for (MinerIndex miner = 0; miner < population.size(); ++miner) stakes.push_back(population.stake.tokens(miner));
   const auto* const gossip = network.config.exchange.pattern.options_as<network::GossipOptions>();
   const auto& verification = network.config.protocol.verification;
-  return network.task->build(
-      {.file = network.config.file,
-       .seed = network.config.seed,
-       .miners = population.size(),
-       .stakes = stakes,
-       .population = &population,
-       .runner = engine::block_runner(network.config.runtime.threads),
-       .loaded = options.data,
-       .compressor = compressor_of_task(network.config),
-       .sharing = network.config.exchange.sharing(),
-       .protection = update_protection(network.config),
-       .measures_leakage = options.measures_leakage || network.config.privacy,
-       .memory_limit_bytes = network.config.runtime.memory_limit_bytes,
-       .ranks = options.ranks,
-       .work_weights = network.allocation_weights(),
-       .draws_test_rows = !network.config.validators.empty() || network.reward->measure() != nullptr,
-       .needs_auc = config::figure_of_condition(network.config.stop_when.value_or("")) == "test_auc",
-       .gossip = gossip != nullptr ? std::optional{*gossip} : std::nullopt,
-       .is_audited = verification && verification.make()->recomputes(),
-       .download_compressor = network.config.exchange.download_compressor(),
-       .runs_in_real_time = network.config.runtime.clock == Clock::wall,
-       .held_out_rows_steer = held_out_rows_steer(network)});
+  tasks::TaskRequest request{
+      .file = network.config.file,
+      .seed = network.config.seed,
+      .miners = population.size(),
+      .stakes = stakes,
+      .population = &population,
+      .runner = engine::block_runner(network.config.runtime.threads),
+      .loaded = options.data,
+      .compressor = compressor_of_task(network.config),
+      .sharing = network.config.exchange.sharing(),
+      .measures_leakage = options.measures_leakage || network.config.privacy,
+      .memory_limit_bytes = network.config.runtime.memory_limit_bytes,
+      .ranks = options.ranks,
+      .work_weights = network.allocation_weights(),
+      .draws_test_rows = !network.config.validators.empty() || network.reward->measure() != nullptr,
+      .needs_auc = config::figure_of_condition(network.config.stop_when.value_or("")) == "test_auc",
+      .gossip = gossip != nullptr ? std::optional{*gossip} : std::nullopt,
+      .is_audited = verification && verification.make()->recomputes(),
+      .download_compressor = network.config.exchange.download_compressor(),
+      .runs_in_real_time = network.config.runtime.clock == Clock::wall,
+      .held_out_rows_steer = held_out_rows_steer(network)};
+  protect_updates(network, request);
+  return network.task->build(request);
 }
 
 void check_run(const Network& network) {

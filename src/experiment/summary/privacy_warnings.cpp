@@ -2,12 +2,11 @@
 #include "experiment/summary/privacy_warnings.hpp"
 
 #include "stakemine/core/interruption.hpp"
-#include "stakemine/privacy/accounting.hpp"
 #include "stakemine/tasks/learning_workload.hpp"
 
 #include "experiment/config/check_tree.hpp"
 #include "experiment/setup/carried_privacy.hpp"
-#include "privacy/total_loss.hpp"
+#include "protocol/differential_privacy.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -73,18 +72,16 @@ void warn_of_readers_without_noise(const ExperimentConfig& config, Warnings& war
 }
 
 // The noise that follows from a budget lets each miner take part in every round.
-void warn_of_unused_budget(const ExperimentConfig& config, const NetworkRun& run, Warnings& warnings) {
+void warn_of_unused_budget(const Network& network, const NetworkRun& run, Warnings& warnings) {
+  const ExperimentConfig& config = network.config;
   const privacy::PrivacyConfig& wanted = *config.privacy;
   if (!wanted.budget || wanted.noise_multiplier || run.totals.rounds() < config.rounds) return;
-  const double used = run.privacy->planned_epsilon;
-  const std::uint64_t most = std::ranges::max(run.results);
+  const double used = run.privacy->group_epsilon.value_or(run.privacy->epsilon);
+  const std::uint64_t most = run.privacy->most_releases;
   const std::uint64_t needed = most + 1;  // A run goes on only while each miner can afford a further update.
   if (used == 0 || 2 * used > *wanted.budget || 2 * needed > config.rounds) return;
-  const protocol::PrivacySetup setup = privacy_setup(config).value();
   constexpr double kRoomForRounding = 1.01;
-  const double noise =
-      privacy::required_noise(wanted.unit == privacy::Unit::record ? setup.record_rate : 1,
-                              static_cast<double>(needed * setup.record_steps), *wanted.budget, wanted.delta);
+  const double noise = protocol::noise_of_single_updates(continued_privacy_setup(network).value(), needed);
   add_warning(warnings, "unused_budget",
               fmt::format("most of /privacy/budget is unused, because the noise is chosen for {} updates of each "
                           "miner, and none computed "
@@ -98,13 +95,12 @@ void add_privacy_warnings(const Network& network, const NetworkRun& run, const p
                           Warnings& warnings) {
   if (network.config.privacy) warn_of_small_quorum(network, warnings);
   if (!network.config.privacy || !run.privacy) return;
-  const privacy::PrivacyConfig& wanted = *network.config.privacy;
   const protocol::PrivacyOutcome& lost = *run.privacy;
   if (!run.report.interrupted()) warn_of_clipped_weights(workload, warnings);
   warn_of_unclipped_attackers(network, warnings);
   if (!std::isfinite(lost.epsilon)) return;
   warn_of_readers_without_noise(network.config, warnings);
-  warn_of_unused_budget(network.config, run, warnings);
+  warn_of_unused_budget(network, run, warnings);
   if (run.secure_aggregation && run.secure_aggregation->grid_step_per_noise > 1)
     add_warning(
         warnings, "epsilon_incomplete",
@@ -123,14 +119,6 @@ void add_privacy_warnings(const Network& network, const NetworkRun& run, const p
         warnings, "epsilon_incomplete",
         "epsilon does not count all that the model of /task/start_from reveals, because a run that trained it stored "
         "no epsilon for this unit");
-  const learning::StoredPrivacy* const earlier = earlier_account(network);
-  if (earlier != nullptr && wanted.budget && lost.epsilon > *wanted.budget)
-    add_warning(
-        warnings, "exceeded_budget",
-        fmt::format("epsilon is {:.3g}, because /privacy/budget of {:.3g} limits only this run, and the model of "
-                    "/task/start_from "
-                    "already had {:.3g}; to keep one budget, train all rounds in one run",
-                    lost.epsilon, *wanted.budget, privacy::epsilon_of_divergences(earlier->divergences, wanted.delta)));
 }
 
 }  // namespace stakemine::experiment

@@ -48,7 +48,6 @@ constexpr WarningKind kWarningKinds[] = {
     {"clipped_class_weights"},
     {"coarse_shards", "warning", NoteUse::one_warning, Remedies::by_scale},
     {"control_variates"},
-    {"exceeded_budget"},
     {"exceeded_cap", "warning", NoteUse::one_warning},
     {"few_miners_in_buffer"},
     {"hub_link_left_out"},

@@ -135,6 +135,7 @@ Dataset DataSource::prepare(Raw raw, const DataRequest& request) const {
   if (has_copies || (raw.may_have_copies && request.preparation != nullptr))
     data.copied_test_rows = count_copied_test_rows(data, split);
   warn_of_divided_copies(data, split);
+  data.has_earlier_rows = request.split != nullptr && has_rows_of_split(raw, *request.split);
   data.split = store_split(raw, split);
   apply_split(data, split);
   if (request.preparation != nullptr) {

@@ -132,6 +132,11 @@ StoredSplit store_split(const DataSource::Raw& raw, const Split& split) {
   return stored;
 }
 
+bool has_rows_of_split(const DataSource::Raw& raw, const StoredSplit& stored) {
+  if (!stored.checksum) return stored.rows == raw.data.rows();
+  return stored.rows <= raw.data.rows() && checksum_of_rows(raw, restored_split(stored).train) == *stored.checksum;
+}
+
 void continue_split(const DataSource& source, const DataSource::Raw& raw, const DataRequest& request, Split& split) {
   if (split.test.empty()) return;
   // Marked test rows are the user's choice, and generated rows are new under another seed.
@@ -148,7 +153,7 @@ void continue_split(const DataSource& source, const DataSource::Raw& raw, const 
   bool is_known = false;
   if (stored->rows <= raw.data.rows()) {
     const Split earlier = restored_split(*stored);
-    is_known = stored->checksum && checksum_of_rows(raw, earlier.train) == *stored->checksum;
+    is_known = stored->checksum && has_rows_of_split(raw, *stored);
     // A file of the same length may be the same one with some corrections.
     const bool may_be_same = has_same_length && (stored->checksum ? is_doubtful : !raw.is_test);
     const bool has_replaced = (is_known || may_be_same) && avoid_training_rows(raw, earlier, request.seed, split);

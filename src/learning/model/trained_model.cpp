@@ -86,7 +86,9 @@ const config::ObjectDescription& StoredPrivacy::description() {
           .field("unit", &StoredPrivacy::unit, "What was protected.", {.required = true})
           .field("complete", &StoredPrivacy::is_complete, "Whether this covers all runs that trained the model.")
           .field("divergences", &StoredPrivacy::divergences, "The largest Rényi divergence of each default order.",
-                 {.required = true});
+                 {.required = true})
+          .field("group_rows", &StoredPrivacy::group_rows, "The most training rows of a group, such as a patient.")
+          .field("group_divergences", &StoredPrivacy::group_divergences, "The divergences of so many rows together.");
   return described;
 }
 

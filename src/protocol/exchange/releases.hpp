@@ -97,9 +97,9 @@ class Releases {
  private:
   Setup setup_;
   privacy::PrivacyAccount account_;
-  std::vector<Round> made_in_;            // [miners] the round of the latest update; its number if asynchronous
-  std::vector<std::uint32_t> uncharged_;  // [miners] releases that the next update will reveal; empty if none can
-  std::vector<Round> ordered_;            // [miners] in an asynchronous run; else empty
+  std::vector<Round> made_in_;              // [miners] the round of the latest update; its number if asynchronous
+  std::vector<std::uint32_t> uncharged_;    // [miners] releases that the next update will reveal; empty if none can
+  std::vector<Round> ordered_;              // [miners] in an asynchronous run; else empty
   std::vector<std::uint8_t> is_under_way_;  // like ordered_: the latest update is charged, and still awaited
   Round round_ = 0;
   Round summed_in_ = 0;  // the round of the latest sum

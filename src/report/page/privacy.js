@@ -10,7 +10,7 @@ function addPrivacyCharts(privacy) {
     const series = [{name: 'largest epsilon', colour: 'run', dash: 'solid', x: rounds.round, y: epsilon}];
     if (privacy.budget !== undefined) series.push({name: 'budget', colour: 'bad', dash: 'dashed', x: rounds.round, y: rounds.round.map(() => privacy.budget)});
     addChart('privacy-charts', {title: 'Privacy lost by round', quantity: 'epsilon', key: series,
-      gist: `${epsilonText(last(rounds.epsilon))} after ${plural(summary.rounds, 'round')}${privacy.budget === undefined ? '' : `; the budget is ${significant(privacy.budget)}`}. The smaller epsilon is, the less is lost.`,
+      gist: `${epsilonText(last(rounds.epsilon))} after ${plural(summary.rounds, 'round')}${privacy.budget === undefined ? '' : `; the budget is ${significant(privacy.budget)}${privacy.group_rows ? ' for all rows of a group' : ''}`}. The smaller epsilon is, the less is lost.`,
       option: (colours) => lineOption(colours, {series, xName: 'round', write: epsilonText, xTitle: roundName})});
   }
   const lost = (data.scatter.epsilon || []).map(finite);
