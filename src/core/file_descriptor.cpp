@@ -32,16 +32,16 @@ void throw_write_error(std::string_view action, const std::filesystem::path& pat
   throw WriteError(describe_errno(action, path));
 }
 
-FileDescriptor FileDescriptor::try_open(const std::filesystem::path& path, int flags) {
+FileDescriptor FileDescriptor::try_open(const std::filesystem::path& path, int flags, unsigned mode) {
   FileDescriptor file;
   file.path_ = path;
   const int always = (flags & O_CREAT) != 0 ? O_CLOEXEC | O_NOFOLLOW : O_CLOEXEC;
-  file.number_ = ::open(path.c_str(), flags | always, 0666);
+  file.number_ = ::open(path.c_str(), flags | always, mode);
   return file;
 }
 
-FileDescriptor::FileDescriptor(const std::filesystem::path& path, int flags, std::string_view action)
-    : FileDescriptor(try_open(path, flags)) {
+FileDescriptor::FileDescriptor(const std::filesystem::path& path, int flags, std::string_view action, unsigned mode)
+    : FileDescriptor(try_open(path, flags, mode)) {
   if (number_ < 0) throw_errno(action, path_);
 }
 

@@ -92,10 +92,11 @@ bool OwnedFolder::is_marked(const fs::path& path) {
   return is_empty && !error && (status_of(folder).st_mode & kCreationFlag) != 0;
 }
 
-OwnedFolder::Claim OwnedFolder::claim_folder(const fs::path& path, Unmarked unmarked) {
+OwnedFolder::Claim OwnedFolder::claim_folder(const fs::path& path, Unmarked unmarked, const Audience& audience) {
   release();
+  const mode_t mode = audience.mode_for_new(path, 0777);
   while (true) {  // tries again if another process removes or replaces the folder at the same time
-    const bool made = ::mkdir(path.c_str(), unmarked == Unmarked::is_foreign ? 0777 | kCreationFlag : 0777) == 0;
+    const bool made = ::mkdir(path.c_str(), unmarked == Unmarked::is_foreign ? mode | kCreationFlag : mode) == 0;
     if (!made && errno != EEXIST) throw_errno("create", path);
     FileDescriptor folder = open_folder(path);
     if (!folder.is_open() && errno == ENOENT) continue;

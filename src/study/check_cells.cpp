@@ -6,6 +6,7 @@
 #include "stakemine/study/study.hpp"
 
 #include "core/out_of_memory.hpp"
+#include "experiment/config/data_audience.hpp"
 #include "experiment/resources/feature_memory.hpp"
 #include "study/batch/together.hpp"
 #include "study/runs/search_trials.hpp"
@@ -64,7 +65,11 @@ std::vector<CellEstimate> check_cells(const Study& study, config::InputFiles* in
       tasks::check_work_options(config.task, config.seed, config.file);
       cells[cell] = estimate(config);
       refuse_memory(config, cells[cell], usable_bytes);
-      if (inputs != nullptr && !config.files.empty()) return [inputs, files = config.files] { inputs->add(files); };
+      if (inputs != nullptr)
+        return [inputs, files = config.files, audience = experiment::audience_of_data(config)] {
+          inputs->add(files);
+          inputs->narrow_audience(audience);
+        };
     } catch (const UserError& error) {
       if (study.skips(cell)) return [] {};
       return [&wrong, cell, lines = error.lines()] { wrong[cell] = lines; };

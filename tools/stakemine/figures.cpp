@@ -96,7 +96,7 @@ std::optional<std::vector<std::filesystem::path>> FigureFolder::save(const std::
     if (!stop.stop_requested()) throw;
     return std::nullopt;
   }
-  return report::export_files(folder_, files);
+  return report::export_files(folder_, files, Audience::of(page));
 }
 
 }  // namespace stakemine::tools

@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/commands.hpp"
 #include "stakemine/config/table_reader.hpp"
+#include "stakemine/core/audience.hpp"
 #include "stakemine/report/inspection.hpp"
 #include "stakemine/terminal.hpp"
 
 #include <iostream>
+#include <string>
+
+#include <unistd.h>
 
 namespace stakemine::tools {
 
@@ -24,6 +28,8 @@ int inspect_command(const InspectArguments& arguments) {
   std::cerr << inspection.description
             << "A config to start from follows; save it, for example as network.json, and run it with "
                "\"stakemine run network.json\".\n\n";
+  // The config quotes the texts that count as missing values.
+  for (const std::string& file : arguments.files) Audience::of(file).close_file(STDOUT_FILENO, "standard output");
   print_json([&](std::ostream& out) { out << inspection.config; });
   return kDone;
 }

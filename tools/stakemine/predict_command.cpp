@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/commands.hpp"
 #include "stakemine/config/table_reader.hpp"
+#include "stakemine/core/audience.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/report/prediction.hpp"
 #include "stakemine/terminal.hpp"
@@ -9,6 +10,8 @@
 
 #include <filesystem>
 #include <system_error>
+
+#include <unistd.h>
 
 namespace stakemine::tools {
 namespace {
@@ -32,12 +35,16 @@ int predict_command(const PredictArguments& arguments) {
                                .date_order = report::parse_date_order(arguments.date_order)};
   const report::PredictionTable table =
       report::predict({.run = arguments.run, .rows = rows, .id = arguments.id, .threshold = arguments.threshold});
+  Audience audience = Audience::of(rows.file);
+  const std::filesystem::path run = arguments.run;
+  audience.narrow_to(Audience::of(std::filesystem::is_directory(run) ? run / "model.json" : run));
   if (arguments.out.empty()) {
+    audience.close_file(STDOUT_FILENO, "standard output");
     report::write_predictions_csv(data_output(), table);
   } else {
     check_predictions_file(arguments.out);  // The name may have been taken in the meantime.
     const auto content = [&](std::ostream& out) { report::write_predictions_csv(out, table); };
-    report::write_keeping_earlier(arguments.out, content, print_note);
+    report::write_keeping_earlier(arguments.out, content, print_note, audience);
   }
   for (const std::string& note : table.notes) print_note(arguments.file + ": " + note);
   return kDone;

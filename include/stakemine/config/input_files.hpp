@@ -3,6 +3,7 @@
 #pragma once
 
 #include "stakemine/config/input_file.hpp"
+#include "stakemine/core/audience.hpp"
 #include "stakemine/core/content_hash.hpp"
 
 #include <map>
@@ -25,12 +26,17 @@ class InputFiles {
   /// The hashes in ascending order of the names.
   [[nodiscard]] std::vector<NamedHash> hashes() const;
 
+  /// Who may read the results that are made from these inputs. It is everybody until it is narrowed.
+  [[nodiscard]] const Audience& audience() const { return audience_; }
+  void narrow_audience(const Audience& audience) { audience_.narrow_to(audience); }
+
  private:
   struct Content {
     NamedFile file;
     std::string hash;
   };
   std::map<std::string, Content> contents_;
+  Audience audience_;
 };
 
 }  // namespace stakemine::config

@@ -16,10 +16,12 @@ class FileDescriptor {
  public:
   FileDescriptor() = default;
   /// \param flags flags of open(2); O_CLOEXEC is added, and O_NOFOLLOW to O_CREAT, so that another user's symbolic link
-  /// cannot decide which file is written. \param action the verb for the error message. \throws RunError
-  FileDescriptor(const std::filesystem::path& path, int flags, std::string_view action = "open");
+  /// cannot decide which file is written. \param action the verb for the error message. \param mode of a new file,
+  /// before the umask. \throws RunError
+  FileDescriptor(const std::filesystem::path& path, int flags, std::string_view action = "open",
+                 unsigned mode = 0666);
   /// Holds no file if `path` cannot be opened; errno then has the reason.
-  [[nodiscard]] static FileDescriptor try_open(const std::filesystem::path& path, int flags);
+  [[nodiscard]] static FileDescriptor try_open(const std::filesystem::path& path, int flags, unsigned mode = 0666);
   ~FileDescriptor();
   FileDescriptor(FileDescriptor&& other) noexcept
       : path_(std::move(other.path_)), number_(std::exchange(other.number_, -1)) {}

@@ -2,6 +2,7 @@
 /// A folder that belongs to this program and is used by one process at a time.
 #pragma once
 
+#include "stakemine/core/audience.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/file_descriptor.hpp"
 
@@ -49,10 +50,15 @@ class OwnedFolder {
 
   /// Locks a marked folder, or creates it (its parent must exist). The mark stays until the folder is removed. \throws
   /// RunError if the folder cannot be created, UserError if it exists on a file system without locks.
-  [[nodiscard]] Claim claim(const std::filesystem::path& path) { return claim_folder(path, Unmarked::is_foreign); }
+  /// \param audience may read a new folder. An existing one keeps its mode.
+  [[nodiscard]] Claim claim(const std::filesystem::path& path, const Audience& audience = {}) {
+    return claim_folder(path, Unmarked::is_foreign, audience);
+  }
   /// Does the same for a folder without a mark, which the caller has recognised by its content. It has the mark only
   /// while it is held.
-  [[nodiscard]] Claim adopt(const std::filesystem::path& path) { return claim_folder(path, Unmarked::is_accepted); }
+  [[nodiscard]] Claim adopt(const std::filesystem::path& path, const Audience& audience = {}) {
+    return claim_folder(path, Unmarked::is_accepted, audience);
+  }
 
   [[nodiscard]] bool is_held() const { return mark_.is_open(); }
   [[nodiscard]] const std::filesystem::path& path() const { return path_; }
@@ -70,7 +76,7 @@ class OwnedFolder {
 
  private:
   enum class Unmarked { is_foreign, is_accepted };
-  Claim claim_folder(const std::filesystem::path& path, Unmarked unmarked);
+  Claim claim_folder(const std::filesystem::path& path, Unmarked unmarked, const Audience& audience);
 
   std::filesystem::path path_;
   FileDescriptor folder_, mark_;

@@ -8,6 +8,7 @@
 #pragma once
 
 #include "stakemine/core/archive.hpp"
+#include "stakemine/core/audience.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/owned_folder.hpp"
 
@@ -52,7 +53,9 @@ class Checkpoints {
   /// \param folder is created with the first checkpoint. \param identity hashes of everything that the results depend
   /// on, as one word (join_hashes). \param interval_s real time between checkpoints; it grows if they would take more
   /// than 2 % of the time. 0: after every round. \param warn receives warnings, one line each.
-  Checkpoints(std::filesystem::path folder, std::string identity, double interval_s, Warn warn);
+  /// \param audience may read the folder.
+  Checkpoints(std::filesystem::path folder, std::string identity, double interval_s, Warn warn,
+              const Audience& audience = {});
 
   /// Marks a folder with checkpoints of 0.1.0, which did not mark its folders, as stakemine's. Ignores other folders.
   static void adopt_unmarked(const std::filesystem::path& folder);
@@ -115,6 +118,7 @@ class Checkpoints {
   std::string identity_;
   double interval_s_;
   Warn warn_;
+  Audience audience_;
   std::int64_t next_ns_;
   OwnedFolder owned_;
   bool has_failed_ = false;

@@ -2,6 +2,8 @@
 /// Writes files with a check of every write, so that a file is either complete or an error is reported.
 #pragma once
 
+#include "stakemine/core/audience.hpp"
+
 #include <filesystem>
 #include <memory>
 #include <ostream>
@@ -15,7 +17,7 @@ namespace stakemine::report {
 class OutputFile final : public std::ostream {
  public:
   /// \throws RunError if the file exists or cannot be created.
-  explicit OutputFile(const std::filesystem::path& path);
+  explicit OutputFile(const std::filesystem::path& path, const Audience& audience = {});
   /// Closes the file. Without an earlier call of finish() the file may be incomplete.
   ~OutputFile() override;
   OutputFile(const OutputFile&) = delete;

@@ -4,6 +4,7 @@
 /// beside it, and published as the last step. A run directory with a summary.json is therefore always complete.
 #pragma once
 
+#include "stakemine/core/audience.hpp"
 #include "stakemine/core/owned_folder.hpp"
 #include "stakemine/experiment/result.hpp"
 #include "stakemine/report/manifest.hpp"
@@ -25,14 +26,16 @@ class RunDirectory {
  public:
   /// Creates the partial folder and its missing parents. Call check_target() next. \throws InUseError if another
   /// process writes a run to this target, UserError if the folder cannot be created.
-  explicit RunDirectory(const std::filesystem::path& target);
+  /// \param audience may read the partial folder and the target.
+  explicit RunDirectory(const std::filesystem::path& target, const Audience& audience = {});
   /// Also calls check_target().
-  RunDirectory(const std::filesystem::path& target, Overwrite overwrite);
+  RunDirectory(const std::filesystem::path& target, Overwrite overwrite, const Audience& audience = {});
   ~RunDirectory();
   RunDirectory(const RunDirectory&) = delete;
   RunDirectory& operator=(const RunDirectory&) = delete;
 
   /// \throws UserError if the target exists, unless it is an empty folder or, with Overwrite::replace, a run.
+  /// An accepted target is closed to all but the audience.
   void check_target(Overwrite overwrite);
 
   /// The folder with the files until publish(). Callers may add files of their own, such as a trace.
@@ -57,6 +60,7 @@ class RunDirectory {
   bool replace_target();
 
   std::filesystem::path target_;
+  Audience audience_;
   std::vector<std::filesystem::path> created_parents_;  // deepest first
   OwnedFolder partial_;
   Overwrite overwrite_ = Overwrite::refuse;
@@ -66,7 +70,7 @@ class RunDirectory {
 /// Creates, writes and publishes a run directory. \throws the errors of these steps, and RunError if something else
 /// took the target's name.
 void write_run_directory(const std::filesystem::path& target, Overwrite overwrite, const experiment::RunResult& result,
-                         std::string_view resolved_config, const Manifest& manifest);
+                         std::string_view resolved_config, const Manifest& manifest, const Audience& audience = {});
 
 /// Removes the files of a complete or unfinished run, and the folder if it is empty then.
 void remove_run_directory(const std::filesystem::path& folder);

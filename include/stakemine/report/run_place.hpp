@@ -2,6 +2,7 @@
 /// Finds and locks the folders of a run, and checks their content.
 #pragma once
 
+#include "stakemine/core/audience.hpp"
 #include "stakemine/core/content_hash.hpp"
 #include "stakemine/experiment/config.hpp"
 #include "stakemine/report/manifest.hpp"
@@ -24,7 +25,7 @@ struct RunPlace {
 };
 
 /// Locks the next free one of runs/NAME-1, runs/NAME-2, …
-[[nodiscard]] RunPlace place_numbered_run(const std::string& name);
+[[nodiscard]] RunPlace place_numbered_run(const std::string& name, const Audience& audience = {});
 
 /// Publishes the run directory and returns its path. This is not `target` if something else took that name during the
 /// run. `notify` receives messages for the user.
@@ -32,7 +33,7 @@ std::filesystem::path publish(const RunPlace& place, const std::function<void(co
 
 /// Locks the run's folders and checks their content. \param out empty: the next free one of runs/NAME-1, runs/NAME-2,
 /// …, or the last one to resume. \throws UserError if `start` does not allow this content, InUseError if another
-/// process writes this run.
+/// process writes this run. Only those who can read the config's data can read these folders.
 [[nodiscard]] RunPlace place_run(const experiment::ExperimentConfig& config, const std::filesystem::path& out,
                                  RunStart start, const std::vector<NamedHash>& inputs);
 

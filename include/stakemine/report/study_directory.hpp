@@ -3,6 +3,7 @@
 /// directory, it exists during the study, so that finished trials are never lost. The other files are always complete.
 #pragma once
 
+#include "stakemine/core/audience.hpp"
 #include "stakemine/core/content_hash.hpp"
 #include "stakemine/core/owned_folder.hpp"
 #include "stakemine/study/journal.hpp"
@@ -48,8 +49,9 @@ class StudyDirectory {
   /// Locks the folder, and creates it if it does not exist. Does not change its content. \throws InUseError if another
   /// process writes this study, UserError if `start` does not allow the existing folder, or if it cannot be created.
   /// \param notify is told the new name of each file of the user that has to make room; may be empty.
+  /// \param audience may read a new folder. An existing one keeps its mode.
   StudyDirectory(const std::filesystem::path& target, StudyStart start,
-                 std::function<void(const std::string& line)> notify = {});
+                 std::function<void(const std::string& line)> notify = {}, const Audience& audience = {});
   /// A folder that exists only in memory: its path is empty, and take_files() returns what was written.
   [[nodiscard]] static StudyDirectory in_memory();
 
@@ -89,8 +91,10 @@ class StudyDirectory {
 
 /// Writes a temporary file, syncs it and renames it to `file`, so that `file` is always complete. \return its name and
 /// hash. \throws UserError if `file` is a folder, pipe or device, RunError if the disk is full or fails.
-/// A file that is replaced keeps its mode and group.
-NamedHash write_file_atomically(const std::filesystem::path& file, const std::function<void(std::ostream&)>& content);
+/// A file that is replaced keeps its mode and group if `audience` is everybody. Otherwise, only those may read the new
+/// file who belong to the audience and could read the old one.
+NamedHash write_file_atomically(const std::filesystem::path& file, const std::function<void(std::ostream&)>& content,
+                                const Audience& audience = {});
 
 /// The first free one of <folder>/<name>-1, -2, …; with StudyStart::resume the last existing one.
 [[nodiscard]] std::filesystem::path numbered_directory(const std::filesystem::path& folder, std::string_view name,

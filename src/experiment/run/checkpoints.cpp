@@ -149,11 +149,12 @@ Checkpoint parse_checkpoint(std::string_view file, std::string_view identity, st
   return {round, std::string{state}};
 }
 
-Checkpoints::Checkpoints(fs::path folder, std::string identity, double interval_s, Warn warn)
+Checkpoints::Checkpoints(fs::path folder, std::string identity, double interval_s, Warn warn, const Audience& audience)
     : folder_(std::move(folder)),
       identity_(std::move(identity)),
       interval_s_(interval_s),
       warn_(std::move(warn)),
+      audience_(audience),
       next_ns_(now_ns() + static_cast<std::int64_t>(interval_s * 1e9)) {}
 
 void Checkpoints::adopt_unmarked(const fs::path& folder) {
@@ -182,13 +183,14 @@ void Checkpoints::check_folder(const fs::path& folder) {
 
 void Checkpoints::lock() {
   if (owned_.is_held()) return;
-  const OwnedFolder::Claim claim = owned_.claim(folder_);
+  const OwnedFolder::Claim claim = owned_.claim(folder_, audience_);
   if (claim == OwnedFolder::Claim::foreign) throw foreign_folder(folder_);
   if (claim == OwnedFolder::Claim::in_use)
     throw InUseError(fmt::format("{}: another process is working on this run", folder_.string()));
   // RUN.checkpoints contains the model, so it must be as private as the folder RUN.
   if (folder_.extension() == ".checkpoints")
     platform::copy_folder_access(fs::path{folder_}.replace_extension().c_str(), folder_.c_str());
+  audience_.close_folder(folder_);
 }
 
 fs::path Checkpoints::file(std::string_view run, int slot) const {

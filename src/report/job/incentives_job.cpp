@@ -10,6 +10,7 @@
 
 #include "engine/thread_limits.hpp"
 #include "experiment/config/changed_in_code.hpp"
+#include "experiment/config/data_audience.hpp"
 #include "experiment/config/fixed_defaults.hpp"
 #include "experiment/summary/assumed_hardware.hpp"
 #include "report/job/study_session.hpp"
@@ -154,6 +155,7 @@ IncentivesJob::IncentivesJob(experiment::ExperimentConfig config, std::optional<
       threads_(study::batch_threads(threads.value_or(config_.runtime.threads))),
       inputs_(config_.files) {
   game::check_changes(config_);
+  inputs_.narrow_audience(experiment::audience_of_data(config_));
 }
 
 IncentivesJobResult IncentivesJob::run(std::stop_token stop) try {

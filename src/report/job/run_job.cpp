@@ -19,6 +19,7 @@
 #include "core/out_of_memory.hpp"
 #include "core/platform/folder_access.hpp"
 #include "experiment/config/changed_in_code.hpp"
+#include "experiment/config/data_audience.hpp"
 #include "experiment/resources/memory_watch.hpp"
 #include "experiment/run/simulate_as_is.hpp"
 #include "experiment/resources/slow_parts.hpp"
@@ -155,7 +156,8 @@ RunJobResult RunJob::run(std::stop_token stop) try {
 
   experiment::Checkpoints checkpoints{state.place->checkpoints, run_identity(state.config, state.manifest),
                                       state.options.checkpoint_every_s,
-                                      [&](const std::string& line) { state.notify(line); }};
+                                      [&](const std::string& line) { state.notify(line); },
+                                      experiment::audience_of_data(state.config)};
   options.checkpoints = &checkpoints;
   std::optional<experiment::RoundSpool> spool;
   std::optional<HistoryFile> history;
@@ -234,7 +236,7 @@ void RunJob::State::set_aside(experiment::Checkpoints& checkpoints, std::string_
   const std::filesystem::path old = place_for_old_run(place->target), old_checkpoints = old.string() + ".checkpoints";
   std::string kept;
   if (is_run_directory(place->target)) {
-    std::filesystem::create_directory(old);
+    std::filesystem::create_directory(old, place->target);
     platform::copy_folder_access(place->target.c_str(), old.c_str());
     fill_with_run(old, place->target);
     kept = old.string();

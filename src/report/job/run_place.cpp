@@ -12,6 +12,7 @@
 #include "stakemine/report/stress_report.hpp"
 
 #include "core/normal_path.hpp"
+#include "experiment/config/data_audience.hpp"
 #include "experiment/config/identity_text.hpp"
 #include "experiment/config/old_formats.hpp"
 #include "experiment/summary/assumed_values.hpp"
@@ -48,8 +49,10 @@ fs::path last_target(const std::string& name) {
   return numbered(name, number);
 }
 
-RunPlace place_at(const fs::path& target) {
-  return {.target = target, .directory = std::make_unique<RunDirectory>(target), .checkpoints = checkpoints_of(target)};
+RunPlace place_at(const fs::path& target, const Audience& audience) {
+  return {.target = target,
+          .directory = std::make_unique<RunDirectory>(target, audience),
+          .checkpoints = checkpoints_of(target)};
 }
 
 // Whether the two values are the paths of one input, before and after it was moved together with the config.
@@ -120,8 +123,9 @@ RunPlace place_run(const experiment::ExperimentConfig& config, const fs::path& o
   if (resumes && config.runtime.clock == experiment::Clock::wall)
     throw UserError("--resume: a run on the wall clock can't be resumed; expected the clock \"virtual\"");
   const std::string name = fs::path{config.file}.stem().string();
-  if (out.empty() && !resumes) return place_numbered_run(name);
-  RunPlace place = place_at(out.empty() ? last_target(name) : resolve_own_link(out));
+  const Audience audience = experiment::audience_of_data(config);
+  if (out.empty() && !resumes) return place_numbered_run(name, audience);
+  RunPlace place = place_at(out.empty() ? last_target(name) : resolve_own_link(out), audience);
   experiment::Checkpoints::adopt_unmarked(place.checkpoints);
   experiment::Checkpoints::check_folder(place.checkpoints);
   const bool has_checkpoints = experiment::Checkpoints::exist_in(place.checkpoints);
@@ -141,6 +145,8 @@ RunPlace place_run(const experiment::ExperimentConfig& config, const fs::path& o
   const bool replaces = start == RunStart::replace || has_checkpoints || stored == Stored::interrupted_run;
   if (!place.is_complete) place.directory->check_target(replaces ? Overwrite::replace : Overwrite::refuse);
   if (replaces) check_replacement(place.directory->target(), FolderKind::run, config.files);
+  if (place.is_complete) audience.close_folder(place.target);
+  audience.close_folder(place.checkpoints);
   // Removes the checkpoints of a run that starts again, and files of a run that was killed while it removed them.
   if (!has_checkpoints || start == RunStart::replace) experiment::Checkpoints::remove_from(place.checkpoints);
   if (start == RunStart::replace && experiment::Checkpoints::exist_in(place.checkpoints))
@@ -148,12 +154,12 @@ RunPlace place_run(const experiment::ExperimentConfig& config, const fs::path& o
   return place;
 }
 
-RunPlace place_numbered_run(const std::string& name) {
+RunPlace place_numbered_run(const std::string& name, const Audience& audience) {
   for (std::uint64_t number = 1;; ++number) {
     const fs::path target = numbered(name, number);
     if (!is_free(target)) continue;
     try {
-      RunPlace place = place_at(target);
+      RunPlace place = place_at(target, audience);
       if (is_free(target)) return place;
     } catch (const InUseError&) {
       continue;

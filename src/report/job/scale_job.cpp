@@ -10,6 +10,7 @@
 
 #include "engine/thread_limits.hpp"
 #include "experiment/config/changed_in_code.hpp"
+#include "experiment/config/data_audience.hpp"
 #include "report/answer/scale_curve.hpp"
 #include "report/job/design_files.hpp"
 #include "report/job/own_figures.hpp"
@@ -197,6 +198,7 @@ ScaleJob::ScaleJob(const experiment::ExperimentConfig& config, study::ScaleOptio
       inputs_(config.files) {
   const engine::DefaultThreads most_threads{most_threads_of(study_)};
   estimates_ = study::check_cells(study_);
+  inputs_.narrow_audience(experiment::audience_of_data(config));
   note_program_of_figures(figures_of_study(std::move(scale.figures), scale.metrics), options_, inputs_);
 }
 

@@ -5,6 +5,7 @@
 #include "stakemine/report/run_directory.hpp"
 
 #include "engine/thread_limits.hpp"
+#include "experiment/config/data_audience.hpp"
 #include "report/answer/goal.hpp"
 #include "report/answer/verdicts.hpp"
 #include "report/job/own_figures.hpp"
@@ -73,9 +74,10 @@ SizingJob::SizingJob(study::SweepConfig sweep, SizingOptions how, StudyJobOption
 void SizingJob::collect_files() {
   const auto add = [this](std::uint64_t cell) {
     if (sweep_.skips(cell)) return;
-    const std::vector<config::NamedFile> named = sweep_.config(cell).files;
-    inputs_.add(named);
-    files_.insert(files_.end(), named.begin(), named.end());
+    const experiment::ExperimentConfig config = sweep_.config(cell);
+    inputs_.add(config.files);
+    inputs_.narrow_audience(experiment::audience_of_data(config));
+    files_.insert(files_.end(), config.files.begin(), config.files.end());
   };
   files_.push_back({.file = sweep_.sweep_config().base, .stamp = {}});  // The stored plan needs it, too.
   add(sweep_.valid_cell());

@@ -2,6 +2,7 @@
 #include "stakemine/report/stored_page.hpp"
 
 #include "stakemine/config/python_name.hpp"
+#include "stakemine/core/audience.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/report/comparison.hpp"
 #include "stakemine/report/metrics.hpp"
@@ -46,6 +47,13 @@ bool is_study_with_old_defaults(const std::filesystem::path& study) {
   const std::filesystem::path& folder = parts.empty() ? study : parts.front();
   return experiment::has_old_defaults(folder / "sweep.json") || experiment::has_old_defaults(folder / "plan.json") ||
          experiment::has_old_defaults(folder / "config.json");
+}
+
+template <class Folders>
+Audience audience_of_folders(const Folders& folders) {
+  Audience audience;
+  for (const auto& folder : folders) audience.narrow_to(Audience::of(folder));
+  return audience;
 }
 
 // Writes the page of one folder again.
@@ -176,6 +184,7 @@ class FolderPage {
         if (std::ranges::find(manifest.inputs, input) == manifest.inputs.end()) manifest.inputs.push_back(input);
     manifest.finished = current_time_utc();
     const StudyDirectory directory{folder_, StudyStart::resume, notify_};
+    audience_of_folders(parts).close_folder(directory.path());
     store_base(directory, sweep.base_document());
     write_sweep_files(directory, report, manifest);
     if (!report.is_complete)
@@ -332,8 +341,9 @@ std::filesystem::path write_stored_page(const StoredPageOptions& options) {
     }
     render_comparison(out, runs, page, manifest);
   };
-  if (options.out.empty()) return write_numbered_file(page, render);
-  write_keeping_earlier(page, render, notify);
+  const Audience audience = audience_of_folders(options.folders);
+  if (options.out.empty()) return write_numbered_file(page, render, audience);
+  write_keeping_earlier(page, render, notify, audience);
   return page;
 }
 

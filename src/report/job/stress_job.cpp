@@ -19,6 +19,7 @@
 #include "core/text_stream.hpp"
 #include "engine/thread_limits.hpp"
 #include "experiment/config/config_notes.hpp"
+#include "experiment/config/data_audience.hpp"
 #include "experiment/run/wall_run.hpp"
 #include "experiment/summary/default_notes.hpp"
 #include "experiment/summary/input_notes.hpp"
@@ -56,6 +57,7 @@ class StressSubject {
   [[nodiscard]] virtual stress::StressCell run(const stress::StressOptions& options) = 0;
   [[nodiscard]] virtual std::string resolved() const = 0;
   [[nodiscard]] virtual StressReport empty_report() const = 0;
+  [[nodiscard]] virtual Audience audience() const { return {}; }
 
   std::function<void(stress::StressCell)> end_process;  ///< as for stress::WorkGuard
   std::function<void(const std::string&)> notify;
@@ -137,6 +139,7 @@ class NetworkSubject final : public StressSubject {
     return cell;
   }
   [[nodiscard]] std::string resolved() const override { return experiment::resolved_text(network_.config); }
+  [[nodiscard]] Audience audience() const override { return experiment::audience_of_data(network_.config); }
   [[nodiscard]] StressReport empty_report() const override {
     StressReport report{
         .title = network_.config.description_text, .load = "network", .seed = network_.config.seed, .cells = {}};
@@ -193,15 +196,17 @@ void check_stress_options(const StressJobOptions& options) {
       throw UserError(fmt::format("threads: {} is not legal; expected 0 to {}", count, kMostStressThreads));
 }
 
-RunPlace prepare_stress_folder(const ConfigInput& input, const std::filesystem::path& out, Overwrite overwrite) {
+RunPlace prepare_stress_folder(const ConfigInput& input, const std::filesystem::path& out, Overwrite overwrite,
+                               const Audience& audience) {
   if (!out.empty()) {
-    RunPlace destination{.target = out, .directory = std::make_unique<RunDirectory>(out, overwrite), .checkpoints = {}};
+    RunPlace destination{
+        .target = out, .directory = std::make_unique<RunDirectory>(out, overwrite, audience), .checkpoints = {}};
     if (overwrite == Overwrite::replace && input.kind() != ConfigKind::stress)
       check_replacement(destination.directory->target(), FolderKind::run, input.read_network().files);
     return destination;
   }
-  return place_numbered_run((input.file.empty() ? "network" : std::filesystem::path{input.file}.stem().string()) +
-                            "-stress");
+  const std::string name = input.file.empty() ? "network" : std::filesystem::path{input.file}.stem().string();
+  return place_numbered_run(name + "-stress", audience);
 }
 
 const stress::StressCell* first_recorded_cell(const StressReport& report) {
@@ -398,7 +403,9 @@ StressJob::StressJob(const ConfigInput& input, StressJobOptions options) : state
   // This finds an impossible size before the first test runs.
   for (const std::uint64_t count : options.nodes)
     state.subject->resize(count, static_cast<std::uint32_t>(options.threads.front()));
-  if (options.out) state.destination = prepare_stress_folder(input, resolve_own_link(*options.out), options.overwrite);
+  if (options.out)
+    state.destination =
+        prepare_stress_folder(input, resolve_own_link(*options.out), options.overwrite, state.subject->audience());
   state.options = std::move(options);
 }
 

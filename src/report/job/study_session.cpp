@@ -21,23 +21,25 @@
 namespace stakemine::report {
 namespace {
 
-StudyDirectory lock_study_folder(const StudyJobOptions& options, std::string_view name) {
+StudyDirectory lock_study_folder(const StudyJobOptions& options, std::string_view name, const Audience& audience) {
   if (!options.out) return StudyDirectory::in_memory();
-  if (!options.out->empty()) return {*options.out, options.start, options.notify};
+  if (!options.out->empty()) return {*options.out, options.start, options.notify, audience};
   while (true) {
     try {
-      return {numbered_directory("runs", name, options.start), options.start, options.notify};
+      return {numbered_directory("runs", name, options.start), options.start, options.notify, audience};
     } catch (const InUseError&) {  // Another process took this number at the same time.
       if (options.start == StudyStart::resume) throw;
     }
   }
 }
 
-StudyDirectory checked_study_folder(const StudyJobOptions& options, const StudyDestination& destination) {
-  StudyDirectory directory = lock_study_folder(options, destination.name);
+StudyDirectory checked_study_folder(const StudyJobOptions& options, const StudyDestination& destination,
+                                    const Audience& audience) {
+  StudyDirectory directory = lock_study_folder(options, destination.name, audience);
   if (options.out && options.start == StudyStart::replace)
     check_replacement(directory.path(), destination.kind, destination.files);
   if (options.out && options.start == StudyStart::resume) check_same_kind(directory.path(), destination.kind);
+  if (options.out) audience.close_folder(directory.path());
   return directory;
 }
 
@@ -60,7 +62,7 @@ StudySession::StudySession(const StudyJobOptions& options, const StudyDestinatio
     : options_(&options),
       manifest_(begin_manifest(options.command_line)),
       identity_(agreed_identity(std::move(identity), inputs)),
-      directory_(checked_study_folder(options, destination)),
+      directory_(checked_study_folder(options, destination, inputs.audience())),
       journal_(open_journal(directory_, destination, identity_)) {
   if (study::ranks_of_study().count() > 1) study::copy_journal_from_first_rank(journal_);
   manifest_.python_code = options.python_code;

@@ -12,6 +12,7 @@
 
 #include "core/normal_path.hpp"
 #include "engine/thread_limits.hpp"
+#include "experiment/config/data_audience.hpp"
 #include "experiment/config/old_formats.hpp"
 #include "experiment/config/stop_condition.hpp"
 #include "report/answer/designs.hpp"
@@ -131,7 +132,7 @@ study::Meter meter_of(const study::SweepConfig& sweep, const Metrics& metrics, c
       manifest.threads = result.summary.threads;
       manifest.finished = current_time_utc();
       write_run_directory(folder / kept_run(trial), Overwrite::replace, result, experiment::resolved_text(config),
-                          manifest);
+                          manifest, experiment::audience_of_data(config));
       if (result.work && result.summary.failure.empty())
         tasks::finish_work(*result.work, (folder / kept_run(trial)).string());
     }

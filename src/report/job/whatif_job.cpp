@@ -70,9 +70,9 @@ StudyJobResult WhatIfJob::run(std::stop_token stop) {
   if (!result.is_complete) return result;
   const auto content = [&](std::ostream& out) { out << result.files["report.html"]; };
   if (!default_page_.empty()) {
-    options_.out = write_numbered_file(default_page_, content);
+    options_.out = write_numbered_file(default_page_, content, inputs_.audience());
   } else if (options_.out) {
-    write_keeping_earlier(page(), content, options_.notify);
+    write_keeping_earlier(page(), content, options_.notify, inputs_.audience());
   }
   if (options_.found) options_.found(whatif_.text());
   return result;

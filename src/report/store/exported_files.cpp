@@ -13,7 +13,8 @@
 namespace stakemine::report {
 
 std::vector<std::filesystem::path> export_files(const std::filesystem::path& folder,
-                                                const std::map<std::string, std::string>& files) {
+                                                const std::map<std::string, std::string>& files,
+                                                const Audience& audience) {
   const std::filesystem::path list = folder / ".stakemine-figures";
   std::string word;
   std::ifstream{list} >> word;
@@ -33,9 +34,10 @@ std::vector<std::filesystem::path> export_files(const std::filesystem::path& fol
                       "folder for --figures",
                       path.string()));
   }
-  const auto write = [](const std::filesystem::path& path, const std::string& content) {
+  const auto write = [&](const std::filesystem::path& path, const std::string& content) {
     std::filesystem::create_directories(path.parent_path());
-    write_file_atomically(path, [&](std::ostream& out) { out << content; });
+    write_file_atomically(
+        path, [&](std::ostream& out) { out << content; }, audience);
   };
   // The list comes first and keeps the old hashes, so that an export that was killed can be repeated.
   write(list, join_hashes(known) + '\n');

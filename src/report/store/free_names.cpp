@@ -78,7 +78,8 @@ fs::path copy_aside(const fs::path& file) {
   return kept;
 }
 
-fs::path write_numbered_file(const fs::path& file, const std::function<void(std::ostream&)>& content) {
+fs::path write_numbered_file(const fs::path& file, const std::function<void(std::ostream&)>& content,
+                             const Audience& audience) {
   int number = 1;
   while (path_exists(numbered_name_of(file, number))) ++number;
   const fs::path wanted = numbered_name_of(file, number);
@@ -86,13 +87,13 @@ fs::path write_numbered_file(const fs::path& file, const std::function<void(std:
   const auto give_name = [&](const fs::path& partial, const NamedHash& /*written*/) {
     taken = take_first_free_name(partial, file, numbered_name_of);
   };
-  write_and_name(wanted, content, platform::FileAccess{wanted}, give_name);
+  write_and_name(wanted, content, platform::FileAccess{wanted}, give_name, audience);
   return taken;
 }
 
 void write_keeping_earlier(const fs::path& file, const std::function<void(std::ostream&)>& content,
-                           const NotifyUser& notify) {
-  write_and_name(file, content, platform::FileAccess{file}, [&](const fs::path& partial, const NamedHash& written) {
+                           const NotifyUser& notify, const Audience& audience) {
+  const auto give_name = [&](const fs::path& partial, const NamedHash& written) {
     if (has_content(file, written.hash) || has_content(file, ContentHash{}.text())) {
       rename_file(partial, file);
       return;
@@ -102,7 +103,8 @@ void write_keeping_earlier(const fs::path& file, const std::function<void(std::o
       if (notify && !kept.empty())
         notify(fmt::format("{}: the earlier file is now {}", file.string(), kept.filename().string()));
     }
-  });
+  };
+  write_and_name(file, content, platform::FileAccess{file}, give_name, audience);
 }
 
 bool has_content(const fs::path& file, const std::string& hash) {

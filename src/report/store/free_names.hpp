@@ -2,6 +2,8 @@
 /// Gives files names that no other file has. Several processes may do so in one folder at the same time.
 #pragma once
 
+#include "stakemine/core/audience.hpp"
+
 #include <filesystem>
 #include <functional>
 #include <iosfwd>
@@ -23,10 +25,11 @@ std::filesystem::path copy_aside(const std::filesystem::path& file);
 
 /// Writes the first free one of `a.html`, `a-2.html`, `a-3.html`, … \return its path. \throws RunError
 std::filesystem::path write_numbered_file(const std::filesystem::path& file,
-                                          const std::function<void(std::ostream&)>& content);
+                                          const std::function<void(std::ostream&)>& content,
+                                          const Audience& audience = {});
 /// Writes a file whose name the user has chosen. An earlier file with other content is moved aside. \throws RunError
 void write_keeping_earlier(const std::filesystem::path& file, const std::function<void(std::ostream&)>& content,
-                           const NotifyUser& notify);
+                           const NotifyUser& notify, const Audience& audience = {});
 
 /// Whether it is a regular file that can be read and has this hash.
 [[nodiscard]] bool has_content(const std::filesystem::path& file, const std::string& hash);

@@ -23,8 +23,8 @@ constexpr std::size_t kBufferBytes = std::size_t{256} << 10;
 
 class OutputFile::Buffer final : public std::streambuf {
  public:
-  explicit Buffer(const std::filesystem::path& path)
-      : file_(path, O_WRONLY | O_CREAT | O_EXCL, "create"), bytes_(kBufferBytes) {
+  Buffer(const std::filesystem::path& path, const Audience& audience)
+      : file_(path, O_WRONLY | O_CREAT | O_EXCL, "create", audience.mode_for_new(path, 0666)), bytes_(kBufferBytes) {
     setp(bytes_.data(), bytes_.data() + bytes_.size());
     (void)file_.try_lock();  // tells others that the file is not left over
   }
@@ -61,8 +61,8 @@ class OutputFile::Buffer final : public std::streambuf {
   std::vector<char> bytes_;
 };
 
-OutputFile::OutputFile(const std::filesystem::path& path)
-    : std::ostream(nullptr), buffer_(std::make_unique<Buffer>(path)) {
+OutputFile::OutputFile(const std::filesystem::path& path, const Audience& audience)
+    : std::ostream(nullptr), buffer_(std::make_unique<Buffer>(path, audience)) {
   rdbuf(buffer_.get());
   // Makes the stream rethrow exceptions of the buffer instead of swallowing them.
   exceptions(std::ios::badbit);

@@ -88,20 +88,23 @@ bool takes_result(const fs::path& target, const fs::path& partial, Overwrite ove
 
 }  // namespace
 
-RunDirectory::RunDirectory(const fs::path& target) : target_(path_of_target(target)) {
+RunDirectory::RunDirectory(const fs::path& target, const Audience& audience)
+    : target_(path_of_target(target)), audience_(audience) {
   std::string reason;
   OwnedFolder::Claim claim = OwnedFolder::Claim::foreign;
   try {
     created_parents_ = create_parents(target_);
     // If the user has a folder of that name, every run to this target uses the next number.
     for (int number = 1; claim == OwnedFolder::Claim::foreign; ++number)
-      claim = partial_.claim(working_folder_of(target_, fmt::format(".partial-{}", number)));
+      claim = partial_.claim(working_folder_of(target_, fmt::format(".partial-{}", number)), audience_);
   } catch (const RunError& failure) {
     reason = failure.what();
   }
   if (claim == OwnedFolder::Claim::taken) {
     partial_.remove_files(is_run_file);  // a killed run may have left some
-    platform::copy_folder_access(target_.c_str(), partial().c_str());
+    audience_.close_folder(partial());
+    // With a smaller audience, the target may still be too open. check_target() then copies its rights.
+    if (audience_.is_everybody()) platform::copy_folder_access(target_.c_str(), partial().c_str());
     return;
   }
   for (const fs::path& parent : created_parents_) ::rmdir(parent.c_str());
@@ -111,7 +114,8 @@ RunDirectory::RunDirectory(const fs::path& target) : target_(path_of_target(targ
   throw UserError(fmt::format("{}: the run directory cannot be written: {}", target_.string(), reason));
 }
 
-RunDirectory::RunDirectory(const fs::path& target, Overwrite overwrite) : RunDirectory(target) {
+RunDirectory::RunDirectory(const fs::path& target, Overwrite overwrite, const Audience& audience)
+    : RunDirectory(target, audience) {
   check_target(overwrite);
 }
 
@@ -134,6 +138,9 @@ void RunDirectory::check_target(Overwrite overwrite) {
   if (::access(target_.c_str(), W_OK | X_OK) != 0)
     throw UserError(fmt::format("{}: the run directory cannot be written: {}; name another --out", target_.native(),
                                 std::strerror(errno)));
+  if (audience_.is_everybody()) return;
+  audience_.close_folder(target_);
+  platform::copy_folder_access(target_.c_str(), partial().c_str());
 }
 
 fs::path RunDirectory::publish() {
@@ -166,6 +173,7 @@ bool RunDirectory::replace_target() {
   OwnedFolder kept;
   try {
     if (kept.adopt(target_) != OwnedFolder::Claim::taken) return false;
+    audience_.close_folder(target_);  // The user may have created it during the run.
     fill_with_run(target_, partial());
   } catch (const std::exception& failure) {
     partial_.give_to_user();
@@ -184,8 +192,8 @@ bool RunDirectory::replace_target() {
 }
 
 void write_run_directory(const fs::path& target, Overwrite overwrite, const experiment::RunResult& result,
-                         std::string_view resolved_config, const Manifest& manifest) {
-  RunDirectory directory{target, overwrite};
+                         std::string_view resolved_config, const Manifest& manifest, const Audience& audience) {
+  RunDirectory directory{target, overwrite, audience};
   directory.write(result, resolved_config, manifest);
   if (const fs::path place = directory.publish(); place != directory.target())
     throw RunError(fmt::format("{}: something else took this name during the run; the result is in {}",

@@ -31,6 +31,7 @@
 
 #include <fcntl.h>
 #include <fmt/core.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 namespace stakemine::report {
@@ -70,15 +71,16 @@ void rename_file(const fs::path& from, const fs::path& to) {
 }
 
 NamedHash write_and_name(const fs::path& file, const std::function<void(std::ostream&)>& content,
-                         const platform::FileAccess& access, const GiveName& give_name) {
+                         const platform::FileAccess& access, const GiveName& give_name, Audience audience) {
   // Renaming would replace a device or a pipe.
   std::error_code error;
   if (const fs::file_status there = fs::status(file, error); fs::exists(there) && !fs::is_regular_file(there))
     throw UserError(fmt::format("{}: not a regular file; name another one", file.string()));
+  if (!audience.is_everybody() && path_exists(file)) audience.narrow_to(Audience::of(file));
   const fs::path partial = partial_name(file);
   NamedHash written{file.filename().string(), ""};
-  OutputFile out{partial};
-  access.give_to(partial);
+  OutputFile out{partial, audience};
+  if (audience.is_everybody()) access.give_to(partial);
   try {
     content(out);
     out.finish();
@@ -196,6 +198,17 @@ bool is_name_of_journal(const fs::path& name) {
   return name.string().starts_with(kJournalName);
 }
 
+// The parts of a study share its folder, so no part holds a lock on it.
+void close_study_of_part(const fs::path& part, const Audience& audience) {
+  if (audience.is_everybody() || part.parent_path().filename() != kParts) return;
+  if (part.filename().string().find("-of-") == std::string::npos) return;
+  const fs::path study = part.parent_path().parent_path();
+  (void)create_parents(study);
+  if (::mkdir(study.c_str(), audience.mode_for_new(study, 0777)) == 0) sync_directory(study.parent_path());
+  const FolderKind kind = kind_of_folder(study / "");  // The slash follows a symbolic link.
+  if (kind == FolderKind::free || is_study(kind)) audience.close_folder(study);
+}
+
 // An InUseError, because another process may have created the folder a moment ago.
 InUseError exists_already(const fs::path& target) {
   return InUseError(fmt::format(
@@ -232,7 +245,7 @@ bool holds_plan(const fs::path& folder) {
   return kind_of_folder(folder / "") == FolderKind::plan;  // The slash follows a symbolic link.
 }
 
-StudyDirectory::StudyDirectory(const fs::path& path, StudyStart start, NotifyUser notify)
+StudyDirectory::StudyDirectory(const fs::path& path, StudyStart start, NotifyUser notify, const Audience& audience)
     : start_(start), notify_(std::move(notify)) {
   fs::path target = full_path(path);
   if (!target.has_filename()) target = target.parent_path();
@@ -246,8 +259,9 @@ StudyDirectory::StudyDirectory(const fs::path& path, StudyStart start, NotifyUse
   }
   OwnedFolder::Claim claim{};
   try {
+    close_study_of_part(target, audience);
     (void)create_parents(target);
-    claim = folder_.adopt(target);
+    claim = folder_.adopt(target, audience);
   } catch (const InUseError&) {
     throw;
   } catch (const std::runtime_error& error) {
@@ -355,9 +369,10 @@ FileTexts StudyDirectory::take_files() {
   return memory_ ? std::exchange(*memory_, {}) : FileTexts{};
 }
 
-NamedHash write_file_atomically(const fs::path& file, const std::function<void(std::ostream&)>& content) {
+NamedHash write_file_atomically(const fs::path& file, const std::function<void(std::ostream&)>& content,
+                                const Audience& audience) {
   const auto replace = [&](const fs::path& partial, const NamedHash&) { rename_file(partial, file); };
-  return write_and_name(file, content, platform::FileAccess{file}, replace);
+  return write_and_name(file, content, platform::FileAccess{file}, replace, audience);
 }
 
 fs::path numbered_directory(const fs::path& folder, std::string_view name, StudyStart start) {
