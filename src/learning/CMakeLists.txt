@@ -5,6 +5,7 @@ stakemine_module(NAME learning
     data/csv_rows.cpp
     data/dataset.cpp
     data/encode_columns.cpp
+    data/hidden_statistics.cpp
     data/idx_file.cpp
     data/kept_rows.cpp
     data/libsvm_rows.cpp

@@ -48,8 +48,8 @@ std::string mended(const learning::AppliedPreparation& preparation) {
   std::uint64_t filled = 0;
   for (const learning::Feature& feature : preparation.features) filled += feature.filled;
   std::string text;
-  if (preparation.rows_left_out > 0)
-    text += fmt::format(", {} rows with missing values left out", preparation.rows_left_out);
+  if (const std::uint64_t left_out = preparation.rows_left_out.value_or(0); left_out > 0)
+    text += fmt::format(", {} rows with missing values left out", left_out);
   if (filled > 0) text += fmt::format(", {} missing values filled with means", filled);
   return text;
 }
@@ -169,7 +169,8 @@ void LearningTask::load(const TaskRequest& request) {
                       .preparation = start ? &start->preparation : nullptr,
                       .split = start && start->split ? &*start->split : nullptr,
                       .relabel = [&](learning::Dataset& unsplit) { classes.merge(unsplit); },
-                      .standardizes_by_default = learning::is_standardized_by_default(options_.data)},
+                      .standardizes_by_default = learning::is_standardized_by_default(options_.data),
+                      .is_private = request.protection.has_value()},
                      keeps_a_part ? nullptr : request.loaded);
     positive_class_ = classes.choose_positive(data);
     if (start) learning::check_same_shape(*start, options_.model, data);

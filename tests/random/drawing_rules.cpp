@@ -190,6 +190,7 @@ double presence(const std::string& name) {
       {"aggregation.center", 0},  // as many numbers as the model has parameters
       {"format", 0},              // describes a file, and the files are fixed
       {"missing_in_columns", 0},
+      {"categories", 0},  // names columns and their texts
       {"distribution.by_stake", 0.1},
       {"distribution.unit", 0},
       {"distribution.round_trip", 0},

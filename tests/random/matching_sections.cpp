@@ -111,6 +111,8 @@ void RandomConfig::match_data() {
   if (type_at(config_, "/task/data") != "csv") return;
   for (const char* key : {"separator", "decimal_comma"}) data.erase(key);  // the files have commas and points
   if (config_.contains("privacy") && !data.contains("standardize")) data["standardize"] = false;
+  if (config_.contains("privacy") && (data.contains("text_columns") || data.contains("missing")))
+    data["public_statistics"] = true;
   if (predicts_number) {
     data["label"] = "amount";
     data.erase("stratify");

@@ -59,6 +59,7 @@ Json on_the_table(Json config, std::uint64_t number) {
                             {"text_columns", Json::array({"ward"})},
                             {"missing", "fill"},
                             {"standardize", number % 3 != 0}};
+  if (config.contains("privacy")) config["task"]["data"]["public_statistics"] = true;
   if (config["task"].contains("positive_class")) config["task"]["positive_class"] = "mild";
   config["report"] = {{"attack_baselines", false}, {"privacy_costs", false}};
   return config;

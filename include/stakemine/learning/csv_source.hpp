@@ -31,6 +31,8 @@ class CsvSource final : public DataSource {
     std::optional<config::TableFormat> format{};
     std::optional<std::vector<MissingInColumn>> missing_in_columns{};
     std::optional<std::string> group_column{};  ///< rows with the same value fall on one side of the split
+    std::optional<std::vector<ColumnCategories>> categories{};
+    std::optional<bool> public_statistics{};  ///< true: a private run prepares the rows like any other run
     static const config::ObjectDescription& description();
   };
   explicit CsvSource(const Options& options) : options_(options) {}

@@ -48,6 +48,7 @@ struct DataRequest {
   /// Changes the labels and classes before the rows are split; may be empty. Only prepare() calls it.
   std::function<void(Dataset& data)> relabel{};
   bool standardizes_by_default = false;  ///< applies if the options lack `standardize`. Only prepare() reads it
+  bool is_private = false;  ///< the preparation must not show rare values or their counts. Only prepare() reads it
 };
 
 /// Estimates of a load: its peak memory in bytes, the option that determines it, and the size of the data. All are 0 if
@@ -64,6 +65,7 @@ struct RawColumn {
   std::string name;
   FieldKind kind = FieldKind::number;
   std::vector<std::string> texts;  ///< for a column of texts, whose fields are indices into this list
+  std::vector<std::string> categories{};  ///< the texts that become features, sorted; empty: those of the training rows
 };
 
 /// A source of data. Immutable; load() may be called from any thread. Text is read in independent blocks, several at
@@ -93,6 +95,7 @@ class DataSource {
     std::vector<RawColumn> columns;
     MissingValues missing = MissingValues::refuse;
     bool may_have_copies = false;  ///< whether prepare() looks for copied rows, to keep them together
+    bool has_public_statistics = false;  ///< overrules DataRequest::is_private
   };
 
   /// Reads or generates the data and prepares it. The result has at least one training row and one feature, and two

@@ -120,10 +120,15 @@ void divide(Dataset& data, double divisor, const BlockRunner& runner = {});
 /// x ← ln(1 + x). \throws UserError if a feature is ≤ −1.
 void log1p(Dataset& data, const BlockRunner& runner = {});
 
+struct FeatureScale {
+  double mean = 0, deviation = 1;
+};
+
 /// x ← (x − mean) / deviation for each feature, with the mean and the population standard deviation of the training
 /// part; a feature that is constant there is divided by 1. Dense rows only. \throws UserError if the numbers of a
-/// feature are too large to square.
-void standardize(Dataset& data, const BlockRunner& runner = {});
+/// feature are too large to square. \param fixed [d] or empty; replaces the mean and deviation of some features.
+void standardize(Dataset& data, const BlockRunner& runner = {},
+                 std::span<const std::optional<FeatureScale>> fixed = {});
 
 // These are the names of 0.1.0.
 [[deprecated("use apply_split")]] inline void arrange(Dataset& data, const Split& split) {

@@ -55,6 +55,13 @@ struct MissingInColumn {
   static const config::ObjectDescription& description();
 };
 
+/// The texts of a column that become features, whether the rows have them or not.
+struct ColumnCategories {
+  std::string column;
+  std::vector<std::string> texts;
+  static const config::ObjectDescription& description();
+};
+
 /// One feature of a model.
 struct Feature {
   std::string column;  ///< of the file
@@ -64,7 +71,8 @@ struct Feature {
       if_missing;                  ///< replaces missing numbers and dates: the mean of the others in the training rows
   std::uint64_t filled = 0;        ///< how many values were replaced, in training and test rows
   double mean = 0, deviation = 1;  ///< the model reads (x − mean) / deviation
-  std::uint64_t filled_in_training = 0;  ///< model.json has this count, so that it does not depend on test rows
+  /// model.json has this count, so that it does not depend on test rows. A private run has no counts.
+  std::optional<std::uint64_t> filled_in_training = 0;
   static const config::ObjectDescription& description();
 
   /// A name for messages, such as "age" or "sex=male".
@@ -75,7 +83,7 @@ struct Feature {
 /// `log1p` is set, then (x − mean) / deviation.
 struct AppliedPreparation {
   std::optional<FieldFormat> format;  ///< if the source is a CSV file
-  std::uint64_t rows_left_out = 0;    ///< because a value was missing
+  std::optional<std::uint64_t> rows_left_out = 0;  ///< because a value was missing; absent in a private run
   double divide_by = 1;
   bool log1p = false;
   std::vector<Feature> features;  ///< [d]; empty if rows are sparse

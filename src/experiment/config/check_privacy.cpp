@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "stakemine/config/json.hpp"
 #include "stakemine/config/reader.hpp"
 #include "stakemine/privacy/accounting.hpp"
 
 #include "experiment/config/check_config.hpp"
 #include "experiment/config/refusals.hpp"
 #include "learning/data/default_scaling.hpp"
+
+#include <set>
+#include <string>
 
 #include <fmt/core.h>
 
@@ -20,7 +24,7 @@ class PrivacyCheck {
   void check() {
     if (task_->protects_updates()) {
       check_noise();
-      check_scaling();
+      check_preparation();
     } else {
       check_other_task();
     }
@@ -43,13 +47,41 @@ class PrivacyCheck {
     if (privacy_.unit == privacy::Unit::miner) check_delta(config_, miners_, "miners", reader_);
   }
 
-  // The model of "start_from" brings its own scaling.
-  void check_scaling() {
+  // The model of "start_from" brings its own preparation.
+  void check_preparation() {
     const auto* const task = config_.task.options_as<learning::LearningTaskConfig>();
-    if (task == nullptr || task->start_from || !learning::is_standardized_by_default(task->data)) return;
-    refuse(reader_, "/task/data/standardize",
-           "must be written with /privacy, because epsilon does not cover the exact means and deviations that it puts "
-           R"(into the model; write "standardize": true if they may be known, or false)");
+    if (task == nullptr || task->start_from) return;
+    const learning::CsvSource::Options* const table = learning::table_options(task->data);
+    if (table == nullptr) return;
+    const bool is_public = table->public_statistics.value_or(false);
+    if (learning::is_standardized_by_default(task->data)) {
+      refuse(reader_, "/task/data/standardize",
+             "must be written with /privacy, because epsilon does not cover the exact means and deviations that it "
+             R"(puts into the model; write "standardize": true if they may be known, or false)");
+    } else if (!is_public && table->missing == learning::MissingValues::fill && !table->standardize.value_or(false)) {
+      refuse(reader_, "/task/data/missing",
+             R"("fill" puts exact means into the model, which epsilon does not cover; write "standardize": true if )"
+             R"(means may be known, or "missing": "drop_row")");
+    }
+    if (!is_public) check_categories(*table, task->placement.make()->column());
+  }
+
+  void check_categories(const learning::CsvSource::Options& table, const std::string& placement_column) {
+    std::set<std::string> settled{table.ignore.begin(), table.ignore.end()};
+    settled.insert({table.label, placement_column, table.group_column.value_or(""), table.split_column.value_or("")});
+    if (table.categories)
+      for (const learning::ColumnCategories& entry : *table.categories) settled.insert(entry.column);
+    std::string entries;
+    for (const std::string& column : table.text_columns) {
+      if (!settled.insert(column).second) continue;
+      if (!entries.empty()) entries += ", ";
+      entries += fmt::format(R"({{"column": {}, "texts": [...]}})", config::to_json(column));
+    }
+    if (entries.empty()) return;
+    refuse(reader_, "/task/data/text_columns",
+           fmt::format("with /privacy, the texts of the rows must not get into the model, because epsilon does not "
+                       R"(cover them; list the texts that may be known, as "categories": [{}])",
+                       entries));
   }
 
   void check_other_task() {

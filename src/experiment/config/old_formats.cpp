@@ -145,6 +145,12 @@ void migrate_task(const JsonPlace& task) {
   task["training"].remove("client_draw");
 }
 
+// A private run stored the texts and means of its columns like any other run.
+void migrate_private_data(const JsonPlace& root) {
+  const JsonPlace data = root["task"]["data"];
+  if (root["privacy"].exists() && data.is_one_of({"csv", "csv_files"})) data.assume("public_statistics", true);
+}
+
 void migrate_weighting(const JsonPlace& root) {
   const JsonPlace sampling = root["task"]["training"]["client_sampling"];
   const auto has_stake = [](const JsonPlace& group) {
@@ -234,6 +240,7 @@ config::Value with_old_defaults(config::Value document) {
   migrate_exchange(root);
   migrate_consensus(root["consensus"]);
   migrate_task(root["task"]);
+  migrate_private_data(root);
   migrate_weighting(root);
   migrate_rules(root);
   for (const char* const list : {"miners", "validators"})
@@ -261,6 +268,7 @@ bool has_new_default(std::string_view pointer) {
                              "rated_work", "shard_size", "standardize", "reference_speed", "weighting",
                              "rounding",   "table",      "checkers",    "asynchronous",    "format"};
   if (pointer == "/exchange/bandwidth" || pointer == "/exchange/latency" || pointer == "/exchange/wait") return true;
+  if (pointer == "/task/data/public_statistics") return true;
   const std::vector<std::string> tokens = config::pointer_tokens(pointer);
   return std::ranges::find_first_of(tokens, kKeys) != tokens.end();
 }

@@ -87,6 +87,13 @@ void check_csv_options(const CsvSource::Options& options, const config::ReportEr
   for (const std::string& name : options.date_columns)
     if (text_columns.contains(name))
       report_error("date_columns", fmt::format("\"{}\" is also in text_columns; remove it from one of the two", name));
+  for (const ColumnCategories& entry : options.categories.value_or(std::vector<ColumnCategories>{})) {
+    if (!text_columns.contains(entry.column))
+      report_error("categories", fmt::format("\"{}\" is not in text_columns; add it there", entry.column));
+    if (entry.texts.empty())
+      report_error("categories",
+                   fmt::format(R"("{}" has no texts; list some, or add the column to "ignore")", entry.column));
+  }
   if (options.missing == MissingValues::refuse) {
     constexpr std::string_view kNoEffect = R"(has no effect without "missing"; set it to "drop_row" or "fill")";
     if (!options.missing_texts.empty()) report_error("missing_texts", kNoEffect);
@@ -141,11 +148,14 @@ Extent estimated_extent(const CsvSource::Options& options) {
           reader.header().size() - text_columns.size() + texts.size(), labels.size()};
 }
 
-std::vector<RawColumn> raw_columns(const CsvColumns& columns, const std::vector<std::string>& names,
-                                   const std::vector<LabelIndex>& texts) {
+std::vector<RawColumn> raw_columns(const CsvTable& table, const std::vector<std::string>& names) {
   std::vector<RawColumn> result;
-  for (std::size_t i = 0; i < names.size(); ++i)
-    result.push_back({names[i], columns.features[i].kind, texts[i].names()});
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    const FieldColumn& field = table.load.columns.features[i];
+    result.push_back({names[i], field.kind, table.rows.texts[i].names()});
+    if (const auto listed = table.categories.find(field.index); listed != table.categories.end())
+      result.back().categories.assign(listed->second.begin(), listed->second.end());
+  }
   return result;
 }
 
@@ -190,6 +200,9 @@ CsvTable read_table(TableReader& reader, CsvColumns columns, const CsvSource::Op
       std::vector<std::string>& texts = load.missing_in_columns[reader.column_index(entry.column)];
       texts.insert(texts.end(), entry.texts.begin(), entry.texts.end());
     }
+  if (options.categories)
+    for (const ColumnCategories& entry : *options.categories)
+      table.categories[reader.column_index(entry.column)].insert(entry.texts.begin(), entry.texts.end());
   record_format(reader, load.format);
   if (options.date_order == DateOrder::year_first)
     load.format.date_order = find_date_order(reader, load.columns, DateOrder::year_first, "\"date_order\"");
@@ -221,8 +234,9 @@ DataSource::Raw raw_of_table(CsvTable table, std::string name, const CsvSource::
   data.preparation.rows_left_out = rows.ledger.rows_left_out();
   const auto is_number = [](const FieldColumn& column) { return column.kind == FieldKind::number; };
   if (options.missing == MissingValues::fill || !std::ranges::all_of(load.columns.features, is_number))
-    raw.columns = raw_columns(load.columns, data.feature_names, rows.texts);
+    raw.columns = raw_columns(table, data.feature_names);
   raw.missing = options.missing;
+  raw.has_public_statistics = options.public_statistics.value_or(false);
   data.labels = std::move(rows.classes.labels);
   data.targets = std::move(rows.targets);
   data.placement_values = std::move(rows.placement_values);

@@ -10,7 +10,9 @@
 #include "learning/data/describe_field_format.hpp"
 
 #include <functional>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -24,6 +26,7 @@ struct CsvTable {
   CsvLoad load;
   Matrix fields{};  ///< as load_rows() gives them
   CsvRows rows{};
+  std::map<std::size_t, std::set<std::string>> categories{};  ///< by the index of the column
 };
 
 [[nodiscard]] config::TableReader open_table(const CsvSource::Options& options, config::TextRequest request);
@@ -74,6 +77,15 @@ config::Description<T>&& describe_csv_fields(config::Description<T>&& descriptio
           .template field<Names>("text_columns", &T::text_columns,
                                  "Columns of texts, such as \"sex\". Each distinct text of the training rows becomes a "
                                  "feature that is 1 or 0. Any other text is encoded as all zeros.")
+          .template field<std::optional<std::vector<ColumnCategories>>>(
+              "categories", &T::categories,
+              "For text columns, the texts that become features, instead of those of the training rows. Any other text "
+              "is encoded as all zeros, with a warning. \"standardize\" scales these features as if all texts were "
+              "equally frequent. With /privacy, each text column needs its categories.")
+          .template field<std::optional<bool>>(
+              "public_statistics", &T::public_statistics,
+              "With /privacy, declares that the texts, means and counts of all columns may be known, also rare ones. "
+              "They are then stored in model.json as without privacy. Default: false.")
           .template field<Names>("date_columns", &T::date_columns,
                                  "Columns of dates. They become numbers of days since 1970-01-01.")
           .template field<MissingValues>(

@@ -14,6 +14,7 @@
 #include "config/member_calls.hpp"
 #include "learning/data/copied_rows.hpp"
 #include "learning/data/encode_columns.hpp"
+#include "learning/data/hidden_statistics.hpp"
 #include "learning/data/repeat_preparation.hpp"
 #include "learning/data/row_groups.hpp"
 #include "learning/data/stored_split.hpp"
@@ -138,11 +139,13 @@ Dataset DataSource::prepare(Raw raw, const DataRequest& request) const {
   data.has_earlier_rows = request.split != nullptr && has_rows_of_split(raw, *request.split);
   data.split = store_split(raw, split);
   apply_split(data, split);
+  const RareValues rare = request.is_private && !raw.has_public_statistics ? RareValues::hidden : RareValues::shown;
   if (request.preparation != nullptr) {
     repeat_preparation(data, std::move(raw.columns), *request.preparation, request.runner);
+    if (rare == RareValues::hidden) forget_counts(data.preparation);
     return std::move(data);
   }
-  if (!raw.columns.empty()) encode_columns(data, raw.columns, raw.missing, request.runner);
+  if (!raw.columns.empty()) encode_columns(data, raw.columns, raw.missing, rare, request.runner);
   if (data.preparation.features.empty())
     for (const std::string& name : data.feature_names)
       data.preparation.features.push_back({.column = name, .text = {}, .if_missing = {}});
@@ -150,7 +153,9 @@ Dataset DataSource::prepare(Raw raw, const DataRequest& request) const {
   data.preparation.log1p = wanted.log1p;
   if (wanted.divide_by != 1.0) divide(data, wanted.divide_by, request.runner);
   if (wanted.log1p) log1p(data, request.runner);
-  if (wanted.standardize.value_or(request.standardizes_by_default)) standardize(data, request.runner);
+  if (wanted.standardize.value_or(request.standardizes_by_default))
+    standardize(data, request.runner, fixed_scales(data, raw.columns, rare));
+  if (rare == RareValues::hidden) forget_counts(data.preparation);
   return std::move(data);
 }
 

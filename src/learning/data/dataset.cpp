@@ -128,7 +128,7 @@ void to_single_precision(Dataset& data) {
   std::vector<double>{}.swap(data.features.data);
 }
 
-void standardize(Dataset& data, const BlockRunner& runner) {
+void standardize(Dataset& data, const BlockRunner& runner, std::span<const std::optional<FeatureScale>> fixed) {
   const ConstMatrix train = data.train().features;
   STAKEMINE_ASSERT(!data.is_sparse(), "sparse rows cannot be centred");
   STAKEMINE_ASSERT(train.rows > 0, "expected at least one training row");
@@ -137,6 +137,11 @@ void standardize(Dataset& data, const BlockRunner& runner) {
       train, runner, [&](double x, std::size_t column) { return (x - means[column]) * (x - means[column]); });
   const std::vector<bool> constant = constant_columns(train);
   for (std::size_t column = 0; column < train.columns; ++column) {
+    if (const auto scale = fixed.empty() ? std::nullopt : fixed[column]) {
+      means[column] = scale->mean;
+      deviations[column] = scale->deviation;
+      continue;
+    }
     if (constant[column]) means[column] = train.at(0, column);
     deviations[column] = constant[column] ? 1.0 : std::sqrt(deviations[column]);
     if (!std::isfinite(means[column]) || !std::isfinite(deviations[column]))

@@ -5,6 +5,7 @@
 #include "stakemine/core/branched_sum.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/free_memory.hpp"
+#include "stakemine/core/input_notes.hpp"
 
 #include "learning/data/csv_rows.hpp"
 
@@ -59,6 +60,17 @@ std::vector<std::string> training_texts(const Dataset& data, std::size_t column,
   return found;
 }
 
+// The warning is stored with the run, so it has neither the texts nor their counts.
+void warn_of_unlisted_texts(const std::string& file, const RawColumn& column) {
+  const auto is_unlisted = [&](const std::string& text) {
+    return !text.empty() && !std::ranges::binary_search(column.categories, text);
+  };
+  if (column.categories.empty() || std::ranges::none_of(column.texts, is_unlisted)) return;
+  warn_of_input(file, fmt::format(R"(column "{}" has texts that "categories" does not list; their rows are used, )"
+                                  R"(with 0 in all features of this column)",
+                                  column.name));
+}
+
 // The mean of each column over the training rows that have a value; NaN if none has.
 std::vector<double> means_of_present(const Dataset& data, const BlockRunner& runner) {
   const std::size_t columns = data.features.columns;
@@ -107,7 +119,7 @@ std::uint64_t missing_in_training(const Dataset& data, std::size_t column) {
   return count;
 }
 
-void encode_columns(Dataset& data, std::span<const RawColumn> columns, MissingValues missing,
+void encode_columns(Dataset& data, std::span<const RawColumn> columns, MissingValues missing, RareValues rare_values,
                     const BlockRunner& runner) {
   std::vector<Feature>& features = data.preparation.features;
   std::vector<std::uint64_t> missing_counts(columns.size());
@@ -117,9 +129,10 @@ void encode_columns(Dataset& data, std::span<const RawColumn> columns, MissingVa
   const std::vector<double> means =
       missing == MissingValues::fill ? means_of_present(data, runner) : std::vector<double>(columns.size());
   for (std::size_t column = 0; column < columns.size(); ++column) {
-    const auto& [name, kind, texts] = columns[column];
+    const auto& [name, kind, texts, categories] = columns[column];
     if (kind == FieldKind::text) {
-      for (std::string& text : training_texts(data, column, texts))
+      warn_of_unlisted_texts(data.name, columns[column]);
+      for (std::string& text : categories.empty() ? training_texts(data, column, texts) : std::vector{categories})
         features.push_back({.column = name, .kind = kind, .text = std::move(text), .if_missing = {}});
       continue;
     }
@@ -129,6 +142,8 @@ void encode_columns(Dataset& data, std::span<const RawColumn> columns, MissingVa
       throw UserError(
           fmt::format("{}: column \"{}\" has no value in the training rows; add it to \"ignore\"", data.name, name));
     feature.if_missing = means[column];
+    if (rare_values == RareValues::hidden)
+      feature.if_missing = filling_without_rare_values(data, column, name).value_or(means[column]);
     feature.filled = missing_counts[column];
     if (feature.filled > 0) feature.filled_in_training = missing_in_training(data, column);
   }

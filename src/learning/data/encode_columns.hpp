@@ -7,6 +7,8 @@
 #include "stakemine/core/matrix.hpp"
 #include "stakemine/learning/data_source.hpp"
 
+#include "learning/data/hidden_statistics.hpp"
+
 #include <span>
 
 namespace stakemine::learning {
@@ -17,9 +19,10 @@ namespace stakemine::learning {
 [[nodiscard]] Matrix compute_features(const std::string& file, const Matrix& fields, std::span<const RawColumn> columns,
                                       std::span<const Feature> features, const BlockRunner& runner);
 
-/// Replaces the fields of the data, which are split already, by features, and describes them in data.preparation. Texts
-/// and means are taken from the training rows alone. \throws UserError if a column has no value in the training rows.
-void encode_columns(Dataset& data, std::span<const RawColumn> columns, MissingValues missing,
+/// Replaces the fields of the data, which are split already, by features, and describes them in data.preparation. Means,
+/// and the texts of columns without categories, are taken from the training rows alone. \throws UserError if a column
+/// has no value in the training rows.
+void encode_columns(Dataset& data, std::span<const RawColumn> columns, MissingValues missing, RareValues rare_values,
                     const BlockRunner& runner);
 
 /// The number of training rows without a value in this column of the fields.

@@ -51,6 +51,15 @@ const config::ObjectDescription& MissingInColumn::description() {
   return described;
 }
 
+const config::ObjectDescription& ColumnCategories::description() {
+  static const auto described =
+      config::Description<ColumnCategories>("column_categories", "The texts of one column that become features.")
+          .field("column", &ColumnCategories::column, "One of the \"text_columns\".", {.required = true})
+          .field("texts", &ColumnCategories::texts, "The texts. The empty text stands for a missing value.",
+                 {.required = true});
+  return described;
+}
+
 const config::ObjectDescription& Feature::description() {
   using Self = Feature;
   static const auto described =

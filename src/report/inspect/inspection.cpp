@@ -129,6 +129,17 @@ std::string describe_missing_texts(const CsvProposal& proposal) {
   return text.empty() ? text : "\n" + text;
 }
 
+// The config does not list the texts itself, because texts that are taken from the rows are not protected.
+std::string describe_categories(const CsvProposal& proposal) {
+  std::vector<std::string> names;
+  for (std::size_t i = 0; i < proposal.profile.columns.size(); ++i) {
+    const ColumnProfile& column = proposal.profile.columns[i];
+    if (proposal.is_feature(i) && column.kind == FieldKind::text) names.push_back(column.name);
+  }
+  if (names.empty()) return {};
+  return fmt::format("If you add \"privacy\", list the possible texts of {} in \"categories\".\n", quoted_texts(names));
+}
+
 std::string describe_trial(const CsvProposal& proposal) {
   if (!proposal.trial) return "The config was not tried on the rows.\n";
   const learning::ProposalTrial& trial = *proposal.trial;
@@ -161,6 +172,7 @@ std::string describe_columns(const CsvProposal& proposal, const InspectOptions& 
   text += describe_missing_texts(proposal);
   text += describe_doubts(proposal, options) + "\n";
   text += describe_miners(proposal);
+  text += describe_categories(proposal);
   if (proposal.has_rare_outcome)
     text += "The outcome is rare, so the config sets a threshold that finds 80 % of it in the training rows.\n";
   return text + describe_trial(proposal);
