@@ -6,10 +6,19 @@
 #include <algorithm>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace stakemine::fuzz {
+namespace {
 
-// The first four lines are the method, the target, the host and the cookie; the rest is the body.
+bool is_public(std::string_view target) {
+  const std::vector<std::string> path = tools::hub::Target::parse(target).value().path;
+  return path.empty() || (path.size() == 1 && (path[0] == "network" || path[0] == "hub.css" || path[0] == "hub.js"));
+}
+
+}  // namespace
+
+// The first four lines are the method, the target, the host and the page's token; the rest is the body.
 void request(Bytes bytes) {
   using tools::hub::Hub;
   static Hub hub{"/nonexistent", 1, [](const std::string&, const std::string&) {}};
@@ -28,10 +37,11 @@ void request(Bytes bytes) {
   made.method = line();
   made.target = line();
   made.host = line();
-  made.cookie = line();
+  made.page_token = line();
   made.content_type = "application/json";
   made.body = rest;
-  expect(hub.respond(made).status >= 400, "the hub answers nothing without its token");
+  const tools::hub::Response refusal = hub.respond(made);
+  expect(refusal.status >= 400 || is_public(made.target), "the hub answers only with its own page without its token");
   // A config without miners is refused, so no simulation takes time or writes files. An escape could spell that key.
   if (made.body.find("miners") != std::string::npos || made.body.find("\\u00") != std::string::npos) return;
   made.host = "localhost";

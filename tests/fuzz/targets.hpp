@@ -46,7 +46,7 @@ void json(Bytes bytes);
 void json_table(Bytes bytes);
 /// An accepted LIBSVM file has at least one row for training and one feature.
 void libsvm(Bytes bytes);
-/// The hub answers nothing without its token, whatever the request; with it, every request gets a response.
+/// Without its token, the hub gives only its own page, whatever the request; with it, every request gets a response.
 void request(Bytes bytes);
 /// The parts of a table have the rows of the whole, its texts are clean and its numbers finite.
 void table(Bytes bytes);

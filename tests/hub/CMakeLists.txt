@@ -12,6 +12,8 @@ if(NOT STAKEMINE_SANITIZE)
     COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/figures_test.mjs $<TARGET_FILE:stakemine>)
   stakemine_add_test_with_tools(NAME HubBehindProxy TOOLS ${tools}
     COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/proxy_test.mjs $<TARGET_FILE:stakemine>)
+  stakemine_add_test_with_tools(NAME HubSecret TOOLS ${tools}
+    COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/secret_test.mjs $<TARGET_FILE:stakemine>)
   stakemine_add_test_with_tools(NAME PagesWithoutCharts TOOLS ${tools}
     COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/no_charts_test.mjs $<TARGET_FILE:stakemine>)
   stakemine_add_test_with_tools(NAME RunPage TOOLS ${tools}
@@ -22,8 +24,8 @@ if(NOT STAKEMINE_SANITIZE)
     COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/failures_test.mjs $<TARGET_FILE:stakemine>)
   stakemine_add_test_with_tools(NAME PageSections TOOLS ${tools}
     COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/sections_test.mjs $<TARGET_FILE:stakemine>)
-  set_tests_properties(HubPages RunPage HubBehindProxy SavedFigures PagesWithoutCharts PageControls PageFailures
-    PROPERTIES TIMEOUT 300)
+  set_tests_properties(HubPages RunPage HubBehindProxy HubSecret SavedFigures PagesWithoutCharts PageControls
+    PageFailures PROPERTIES TIMEOUT 300)
   set_tests_properties(PageSections PROPERTIES TIMEOUT 1800)
   if(TARGET stakemine_python AND NOT STAKEMINE_COVERAGE)  # Only a user's own code gives some sections.
     stakemine_add_test_with_tools(NAME PageFunctions TOOLS ${tools}

@@ -37,6 +37,7 @@ export async function startHub(runs, ...options) {
 
 export async function open(url, width = 1200) {
   browser ??= await puppeteer.launch({executablePath: execFileSync('which', ['chromium'], {encoding: 'utf8'}).trim(), pipe: true, timeout: 0,
+    userDataDir: join(folder, 'profile'),
     args: ['--no-sandbox', '--disable-gpu'], downloadBehavior: {policy: 'allow', downloadPath: join(folder, 'downloads')}});
   const page = await browser.newPage();
   pages.push(page);
@@ -74,6 +75,13 @@ async function closePages() {
         .flatMap(({childNodes, attributes}) => [...childNodes, ...attributes].map((node) => node.nodeValue)).join('\n')));
     await page.close();
   }
+}
+
+// The next page opens in a new browser with the same profile.
+export async function restartBrowser() {
+  await closePages();
+  await browser.close();
+  browser = null;
 }
 
 // A second argument on the command line selects tests by their names.

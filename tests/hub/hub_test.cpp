@@ -46,13 +46,18 @@ class HubTest : public testing::Test {
                  .target = target,
                  .host = "localhost:1",
                  .authorization = "Bearer " + token(),
-                 .cookie = "",
                  .content_type = "application/json",
                  .origin = std::nullopt};
     made.body = body;
     return made;
   }
   Response get(const std::string& target) { return hub_.respond(request("GET", target)); }
+  Response get_as_browser(const std::string& target) {
+    Request made = request("GET", target);
+    made.authorization = "";
+    made.accepts_html = true;
+    return hub_.respond(made);
+  }
   Response post(const std::string& target, const json& body) {
     return hub_.respond(request("POST", target, body.dump()));
   }
@@ -104,46 +109,46 @@ TEST_F(HubTest, RefusesEverybodyExceptItsUser) {
   EXPECT_EQ(status([](Request&) {}, "DELETE"), 405);
 }
 
-TEST_F(HubTest, ExchangesTheTokenForACookie) {
-  Request first = request("GET", "/?token=" + token());
-  first.authorization = "";
-  const Response moved = hub_.respond(first);
-  ASSERT_EQ(moved.status, 303);
-  EXPECT_EQ(moved.headers.at(0), (std::pair<std::string, std::string>{"Location", "/"}));
-  const std::string cookie = moved.headers.at(1).second;
-  EXPECT_THAT(cookie, HasSubstr("; Path=/; HttpOnly; SameSite=Strict"));
-  Request next = request("GET", "/");
-  next.authorization = "";
-  next.cookie = "other=1; " + cookie.substr(0, cookie.find(';')) + "; more=2";
-  EXPECT_EQ(hub_.respond(next).status, 200);
-  next.cookie.insert(next.cookie.find("stakemine"), "x");
-  EXPECT_EQ(hub_.respond(next).status, 401);
-  first.target += "0";
-  EXPECT_EQ(hub_.respond(first).status, 401);
+TEST_F(HubTest, TellsItsPageWhetherTheLinkIsValid) {
+  EXPECT_THAT(get_as_browser("/?token=" + token()).body, HasSubstr("data-screen=\"link\""));
+  EXPECT_THAT(get_as_browser("/?token=0" + token()).body, HasSubstr("data-screen=\"runs\""));
+  EXPECT_THAT(get_as_browser("/?token=" + token()).headers, testing::IsEmpty());
+  EXPECT_EQ(get_as_browser("/api/runs?token=" + token()).status, 403);
+}
+
+TEST_F(HubTest, AcceptsATicketOnceAndForOnePath) {
+  store("run");
+  const std::string target = "/api/runs/run/summary.json?ticket=7";
+  Request of_page = request("POST", target);
+  of_page.authorization = "Basic of a proxy";
+  EXPECT_EQ(hub_.respond(of_page).status, 401);
+  EXPECT_THAT(get_as_browser(target).body, HasSubstr("src=\"./../../../hub.js\""));
+  of_page.page_token = token();
+  EXPECT_EQ(hub_.respond(of_page).status, 201);
+  of_page.page_token = "";
+  EXPECT_EQ(hub_.respond(of_page).status, 401);
+  for (const char* other : {"summary.json", "summary.json?ticket=8", "config.json?ticket=7"})
+    EXPECT_EQ(get_as_browser(std::string{"/api/runs/run/"} + other).status, 403) << other;
+  EXPECT_EQ(get_as_browser(target).status, 200);
+  EXPECT_EQ(get_as_browser(target).status, 403);
 }
 
 TEST(HubAccess, AcceptsTheOneProxyThatItWasToldOf) {
   const Access access{"https://Lab.example:443/user/ann/proxy/8765"};
   const std::string link = access.link(8765), token = link.substr(link.find('=') + 1);
   EXPECT_EQ(link, "https://Lab.example:443/user/ann/proxy/8765/?token=" + token);
-  const auto answer = [&](const char* host, const char* origin, const std::string& target, const std::string& given) {
+  const auto status = [&](const char* host, const char* origin) {
     Request request;
-    request.method = "GET";
     request.host = host;
     request.origin = origin;
-    request.authorization = "Bearer " + given;
-    return access.refuse(request, *Target::parse(target)).value_or(Response{});
+    return access.refuse(request).value_or(Response{}).status;
   };
   for (const char* host : {"lab.example", "localhost:8765"}) {
-    EXPECT_EQ(answer(host, "https://lab.example", "/", token).status, 200);
-    EXPECT_EQ(answer(host, "https://lab.example", "/", "").status, 401);
+    EXPECT_EQ(status(host, "https://lab.example"), 200);
     for (const char* origin : {"http://lab.example", "https://lab.example:8443", "https://other.example", ""})
-      EXPECT_EQ(answer(host, origin, "/", token).status, 403) << origin;
+      EXPECT_EQ(status(host, origin), 403) << origin;
   }
-  EXPECT_EQ(answer("lab.example.org", "https://lab.example", "/", token).status, 403);
-  const Response moved = answer("lab.example", "https://lab.example", "/?token=" + token, "");
-  EXPECT_EQ(moved.headers.at(0).second, "./");
-  EXPECT_THAT(moved.headers.at(1).second, testing::EndsWith(token + "; Secure; HttpOnly; SameSite=Strict"));
+  EXPECT_EQ(status("lab.example.org", "https://lab.example"), 403);
   for (const char* url : {"lab.example", "ftp://lab.example/", "https://", "https://*.example/", "http://a/?b"})
     EXPECT_THROW(Access{url}, UserError) << url;
 }
@@ -331,7 +336,7 @@ TEST_F(HubTest, SavesAWhatIfPage) {
 
 TEST_F(HubTest, ServesSmallPagesWithoutInlineScripts) {
   const std::string html = get("/").body;
-  EXPECT_EQ(html, get("/network?from=x").body);
+  EXPECT_THAT(get("/network?from=x").body, HasSubstr("data-screen=\"network\""));
   EXPECT_EQ(html.find("<script>"), std::string::npos);
   EXPECT_EQ(html.find("style="), std::string::npos);
   EXPECT_LT(html.size() + get("/hub.css").body.size() + get("/hub.js").body.size(), 100'000U);

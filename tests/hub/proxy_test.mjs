@@ -46,8 +46,8 @@ await runTests({
     await page.waitForFunction('document.getElementById("result").dataset.digest');
     await press(page, '#start');
     await page.waitForFunction('document.getElementById("kept").dataset.run');
-    const status = page.evaluate('fetch(document.getElementById("kept").href).then((answer) => answer.status)');
-    assert.equal(await status, 200);
+    await page.goto(await page.evaluate('document.getElementById("kept").href'));
+    await page.waitForSelector('#cards dd');
     assert.deepEqual(outside, []);
   },
 });

@@ -108,9 +108,26 @@ TEST_F(ServerTest, RefusesLargeRequestsBeforeTheyAreSent) {
               StartsWith("HTTP/1.1 413 "));
   EXPECT_THAT(exchange("POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 99999999999999999999999\r\n\r\n"),
               StartsWith("HTTP/1.1 4"));
-  EXPECT_THAT(exchange("GET / HTTP/1.1\r\nHost: localhost\r\nX: " + std::string(9000, 'x')),
+  EXPECT_THAT(exchange("GET / HTTP/1.1\r\nHost: localhost\r\nX: " + std::string(1 << 20, 'x')),
               StartsWith("HTTP/1.1 431 "));
+  for (const std::size_t bytes : {9'000U, 70'000U})
+    EXPECT_THAT(exchange("GET / HTTP/1.1\r\nHost: localhost\r\nX: " + std::string(bytes, 'x') + "\r\n\r\n"),
+                StartsWith("HTTP/1.1 431 "));
   EXPECT_THAT(exchange("nonsense\r\n\r\n"), StartsWith("HTTP/1.1 400 "));
+}
+
+TEST_F(ServerTest, IgnoresLargeCookies) {
+  const std::string cookies(std::size_t{180} * 4100, 'x');
+  EXPECT_THAT(exchange("GET / HTTP/1.1\r\nHost: localhost\r\nCookie: " + cookies + "\r\nConnection: close\r\n\r\n"),
+              StartsWith("HTTP/1.1 200 "));
+}
+
+TEST_F(ServerTest, AsksForTheBodyIfTheClientWaits) {
+  const Client client{server_.port()};
+  client.send("POST /b HTTP/1.1\r\nHost: localhost\r\nContent-Length: 3\r\nExpect: 100-continue\r\n\r\n");
+  ASSERT_EQ(client.read("\r\n\r\n"), "HTTP/1.1 100 Continue\r\n\r\n");
+  client.send("abc");
+  EXPECT_THAT(client.read(">"), HasSubstr("<POST|/b|3>"));
 }
 
 TEST_F(ServerTest, RefusesAmbiguousHeaders) {

@@ -7,7 +7,7 @@
 namespace stakemine::report {
 
 struct HubPage {
-  std::string html, style, script;
+  std::string html, style, script;  ///< html is a format string with the fields {root} and {screen}
 };
 
 [[nodiscard]] const HubPage& hub_page();

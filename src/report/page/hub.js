@@ -8,11 +8,24 @@ function parseJson(text) {
   return JSON.parse(text, (key, value, {source}) => (['seed', ''].includes(key) && /^\d{16,}$/.test(source) ? JSON.rawJSON(source) : value));
 }
 
+// Unlike a cookie, the local storage belongs to one port. A proxy may show several hubs, so the key has the hub's path.
+const kTokenKey = `stakemine token ${new URL('.', document.currentScript.src).pathname}`;
+
+// The hub has checked the token in the address. It must not get into bookmarks.
+function keepToken() {
+  const address = new URL(location.href);
+  localStorage.setItem(kTokenKey, address.searchParams.get('token'));
+  address.searchParams.delete('token');
+  history.replaceState(null, '', address);
+}
+
 // Returns {status, data}. data: the parsed JSON, or the text of another response.
-async function request(path, body, signal) {
-  const options = body === undefined ? {signal} : {signal, method: 'POST', headers: {'Content-Type': 'application/json'}, body: JSON.stringify(body)};
+async function requestAt(address, body, signal) {
+  const headers = {'X-Stakemine-Token': localStorage.getItem(kTokenKey) ?? '', 'Content-Type': 'application/json'};
+  const options = body === undefined ? {signal, headers} : {signal, method: 'POST', headers, body: JSON.stringify(body)};
   try {
-    const response = await fetch(`api/${path}`, options), text = await response.text();
+    const response = await fetch(address, options), text = await response.text();
+    byId('locked').hidden = response.status !== 401;
     const isJson = (response.headers.get('content-type') || '').startsWith('application/json');
     return {status: response.status, data: isJson && text ? parseJson(text) : text};
   } catch {
@@ -20,9 +33,34 @@ async function request(path, body, signal) {
   }
 }
 
+const request = (path, body, signal) => requestAt(`api/${path}`, body, signal);
+
+// Returns {address, granted}: the address with a new ticket (tickets.hpp), and a promise of whether the hub accepts it.
+function withTicket(target) {
+  const address = new URL(target, location.href);
+  address.searchParams.set('ticket', crypto.getRandomValues(new Uint32Array(4)).join('-'));
+  return {address: address.href, granted: requestAt(address.href, {}).then(({status}) => status === 201)};
+}
+
+// The hub has sent this page instead of a file, because the browser has asked for that file without a valid ticket.
+async function openFile() {
+  const {address, granted} = withTicket(location.href);
+  if (await granted) location.replace(address);
+}
+
+// "Save link as" shows no page that could ask for a ticket.
+addEventListener('contextmenu', ({target}) => {
+  const link = target.closest('a[href^="api/"]');
+  if (!link) return;
+  const [path] = link.getAttribute('href').split('?');
+  link.setAttribute('href', path + new URL(withTicket(path).address).search);
+});
+
 // Calls see({run, state, round, rounds, virtual_time_s, test_accuracy}) for each message, also after a lost connection.
-function follow(see) {
-  const socket = new WebSocket(new URL('api/live', location.href).href.replace(/^http/, 'ws'));
+async function follow(see) {
+  const {address, granted} = withTicket('api/live');
+  await granted;
+  const socket = new WebSocket(address.replace(/^http/, 'ws'));
   socket.addEventListener('message', (message) => see(JSON.parse(message.data)));
   socket.addEventListener('close', () => setTimeout(() => follow(see), 1000));
 }

@@ -153,7 +153,19 @@ async function networkScreen() {
   byId('share').addEventListener('click', () => savePage(found, target));
 }
 
-const isNetwork = location.pathname.endsWith('/network');
-byId(isNetwork ? 'network-screen' : 'runs-screen').hidden = false;
-byId(isNetwork ? 'to-network' : 'to-runs').setAttribute('aria-current', 'page');
-isNetwork ? networkScreen() : runsScreen();
+function showScreen(name, draw) {
+  byId(`${name}-screen`).hidden = false;
+  byId(`to-${name}`).setAttribute('aria-current', 'page');
+  draw();
+}
+
+// The hub chooses "link", "runs", "network" or "file".
+const kScreen = document.body.dataset.screen;
+if (kScreen === 'link') keepToken();
+if (kScreen === 'file') {
+  openFile();
+} else if (kScreen === 'network') {
+  showScreen('network', networkScreen);
+} else {
+  showScreen('runs', runsScreen);
+}

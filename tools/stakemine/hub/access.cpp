@@ -41,20 +41,9 @@ bool is_this_machine(std::string_view host) {
   return false;
 }
 
-std::string_view cookie_of(std::string_view cookies, std::string_view name) {
-  while (!cookies.empty()) {
-    const std::size_t end = std::min(cookies.find(';'), cookies.size());
-    std::string_view one = cookies.substr(0, end);
-    one.remove_prefix(std::min(one.find_first_not_of(' '), one.size()));
-    if (one.starts_with(name) && one.substr(name.size()).starts_with('=')) return one.substr(name.size() + 1);
-    cookies.remove_prefix(std::min(end + 1, cookies.size()));
-  }
-  return {};
-}
-
 }  // namespace
 
-Access::Access(const std::string& url) : token_(random_digits(32)), cookie_("stakemine_" + random_digits(8)) {
+Access::Access(const std::string& url) : token_(random_digits(32)) {
   if (url.empty()) return;
   url_ = url.ends_with('/') ? url : url + '/';
   const bool is_secure = url.starts_with("https://");
@@ -75,33 +64,24 @@ std::string Access::link(std::uint16_t port) const {
   return fmt::format("http://localhost:{}/?token={}", port, token_);
 }
 
-std::optional<Response> Access::refuse(const Request& request, const Target& target) const {
+std::optional<Response> Access::refuse(const Request& request) const {
   const bool has_proxy = !url_.empty(), is_local = is_this_machine(request.host);
   if (!is_local && !(has_proxy && request.host == proxy_host_))
     return error_response(403, "Host: expected localhost, or the address of `stakemine hub --url`");
   if (request.origin && !(is_local && *request.origin == "http://" + request.host) &&
       !(has_proxy && *request.origin == proxy_origin_))
     return error_response(403, "Origin: expected the hub's own page");
-  if (request.method == "GET" && target.path.empty() && is_equal(target.value("token"), token_)) {
-    // A cookie without a path applies below the address that the browser sees, so other pages of the proxy do not get
-    // it.
-    std::string scope = has_proxy ? "" : "; Path=/";
-    if (url_.starts_with("https://")) scope += "; Secure";
-    return Response{
-        .status = 303,
-        .body = "",
-        .headers = {{"Location", has_proxy ? "./" : "/"},
-                    {"Set-Cookie", fmt::format("{}={}{}; HttpOnly; SameSite=Strict", cookie_, token_, scope)}}};
-  }
+  return std::nullopt;
+}
+
+bool Access::is_token(std::string_view given) const {
+  return is_equal(given, token_);
+}
+
+bool Access::has_token(const Request& request) const {
   constexpr std::string_view kBearer = "Bearer ";
   const std::string_view given = request.authorization;
-  if (!(given.starts_with(kBearer) && is_equal(given.substr(kBearer.size()), token_)) &&
-      !is_equal(cookie_of(request.cookie, cookie_), token_))
-    return error_response(401, "Open the link that `stakemine hub` has printed.");
-  const std::string_view type = std::string_view{request.content_type}.substr(0, request.content_type.find(';'));
-  if (request.method == "POST" && type != "application/json")
-    return error_response(415, "Content-Type: expected application/json");
-  return std::nullopt;
+  return is_token(request.page_token) || (given.starts_with(kBearer) && is_token(given.substr(kBearer.size())));
 }
 
 }  // namespace stakemine::tools::hub

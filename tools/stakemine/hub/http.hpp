@@ -16,9 +16,12 @@ inline constexpr std::uint64_t kMostBodyBytes = 1 << 20;  ///< of a request
 
 struct Request {
   std::string method, target;  ///< target: path and query as they were sent
-  std::string host, authorization, cookie, content_type;
+  std::string host, authorization, content_type;
   std::optional<std::string> origin;
   std::string body = {};
+  /// The header X-Stakemine-Token. The hub's page sends it, because a proxy may need Authorization for itself.
+  std::string page_token = {};
+  bool accepts_html = false;  ///< whether the client names HTML, as a browser does when it opens an address
   bool is_upgrade = false;    ///< whether the client asks for a WebSocket
   std::stop_token gone = {};  ///< requested when the client has disconnected or the hub ends
 };

@@ -20,7 +20,7 @@
 #include <functional>
 #include <sstream>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace stakemine::tools::hub {
 namespace {
@@ -118,12 +118,41 @@ void omit_defaults_of_groups(Value& config) {
   }
 }
 
+// The page names its files by relative paths, since a proxy may show the hub below any path.
+// \param screen tells the page's script what to do; network.js has the values.
+Response page_response(const Request& request, std::string_view screen) {
+  const std::string_view path = std::string_view{request.target}.substr(0, request.target.find('?'));
+  std::string root = "./";
+  for (auto depth = std::ranges::count(path, '/'); depth > 1; --depth) root += "../";
+  const std::string_view html = report::hub_page().html;
+  return {.content_type = "text/html; charset=utf-8",
+          .body = fmt::format(fmt::runtime(html), fmt::arg("root", root), fmt::arg("screen", screen))};
+}
+
+// A browser gets a page that asks again with a ticket. After a 401, it would forget the password of a proxy.
+Response refuse_without_token(const Request& request) {
+  if (request.method != "GET" || !request.accepts_html)
+    return error_response(401, "Open the link that `stakemine hub` has printed.");
+  Response page = page_response(request, "file");
+  page.status = 403;
+  return page;
+}
+
+bool is_json(std::string_view content_type) {
+  return content_type.substr(0, content_type.find(';')) == "application/json";
+}
+
 }  // namespace
 
 Response Hub::respond(const Request& request) {
   const std::optional<Target> target = Target::parse(request.target);
   if (!target) return error_response(400, "the address is malformed");
-  if (auto refusal = access_.refuse(request, *target)) return *std::move(refusal);
+  if (auto refusal = access_.refuse(request)) return *std::move(refusal);
+  if (auto file = public_file(request, *target)) return *std::move(file);
+  const bool has_ticket = request.method == "GET" && tickets_.redeem(*target);
+  if (!has_ticket && !access_.has_token(request)) return refuse_without_token(request);
+  if (request.method == "POST" && !is_json(request.content_type))
+    return error_response(415, "Content-Type: expected application/json");
   try {
     if (request.method == "GET") return read(request, *target);
     if (request.method == "POST") return act(request, *target);
@@ -137,15 +166,21 @@ Response Hub::respond(const Request& request) {
   }
 }
 
-Response Hub::read(const Request& request, const Target& target) {
+std::optional<Response> Hub::public_file(const Request& request, const Target& target) const {
+  if (request.method != "GET") return std::nullopt;
   const std::vector<std::string>& path = target.path;
   const report::HubPage& page = report::hub_page();
-  if (path.empty() || path == std::vector<std::string>{"network"})
-    return {.content_type = "text/html; charset=utf-8", .body = std::string{page.html}};
+  if (path.empty()) return page_response(request, access_.is_token(target.value("token")) ? "link" : "runs");
+  if (path == std::vector<std::string>{"network"}) return page_response(request, "network");
   if (path == std::vector<std::string>{"hub.css"})
-    return {.content_type = "text/css; charset=utf-8", .body = page.style};
+    return Response{.content_type = "text/css; charset=utf-8", .body = page.style};
   if (path == std::vector<std::string>{"hub.js"})
-    return {.content_type = "text/javascript; charset=utf-8", .body = page.script};
+    return Response{.content_type = "text/javascript; charset=utf-8", .body = page.script};
+  return std::nullopt;
+}
+
+Response Hub::read(const Request& request, const Target& target) {
+  const std::vector<std::string>& path = target.path;
   if (path.size() < 2 || path[0] != "api") return error_response(404, "there is no such page");
   if (path.size() == 4 && path[1] == "runs") return file_response(root_, path[2], path[3]);
   if (path.size() != 2) return error_response(404, "there is no such request");
@@ -232,6 +267,10 @@ Response Hub::config_of(const std::string& run) const {
 }
 
 Response Hub::act(const Request& request, const Target& target) {
+  if (!target.value("ticket").empty()) {
+    tickets_.add(target);
+    return {.status = 201};
+  }
   const std::vector<std::string>& path = target.path;
   if (path.size() < 2 || path[0] != "api") return error_response(404, "there is no such request");
   if (path.size() == 4 && path[1] == "runs" && path[3] == "stop")

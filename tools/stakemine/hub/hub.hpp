@@ -6,9 +6,11 @@
 #include "stakemine/hub/http.hpp"
 #include "stakemine/hub/run_files.hpp"
 #include "stakemine/hub/simulations.hpp"
+#include "stakemine/hub/tickets.hpp"
 
 #include <cstdint>
 #include <filesystem>
+#include <optional>
 
 namespace stakemine::tools::hub {
 
@@ -24,10 +26,12 @@ class Hub {
 
   [[nodiscard]] const Access& access() const { return access_; }
   [[nodiscard]] const Simulations& simulations() const { return simulations_; }
-  /// Never throws for a request's mistakes; they get a status from 400.
+  /// Never throws for a request's mistakes; they get a status from 400. Without the token or a ticket, a request gets
+  /// only the hub's own page, which has no data.
   [[nodiscard]] Response respond(const Request& request);
 
  private:
+  [[nodiscard]] std::optional<Response> public_file(const Request& request, const Target& target) const;
   [[nodiscard]] Response read(const Request& request, const Target& target);
   [[nodiscard]] Response act(const Request& request, const Target& target);
   [[nodiscard]] Response curves(const Target& target) const;
@@ -35,6 +39,7 @@ class Hub {
   [[nodiscard]] Response share(const config::Value& body, const std::stop_token& stop) const;
 
   Access access_;
+  Tickets tickets_;
   std::filesystem::path root_;
   RunTable table_;
   Simulations simulations_;

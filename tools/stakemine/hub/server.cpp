@@ -8,6 +8,7 @@
 #include <list>
 #include <map>
 #include <optional>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -15,6 +16,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/thread_pool.hpp>
+#include <boost/asio/write.hpp>
 #include <boost/beast/core.hpp>
 #include <boost/beast/http.hpp>
 #include <boost/beast/websocket.hpp>
@@ -32,7 +34,10 @@ using asio::ip::tcp;
 using boost::system::error_code;
 using HttpRequest = http::request<http::string_body>;
 
-constexpr std::uint32_t kMostHeaderBytes = 8 << 10;
+// Browsers send the cookies of all programs on this host. Chromium keeps up to 180 of 4 kB each.
+constexpr std::uint32_t kMostHeaderBytes = 1 << 20;
+constexpr std::uint32_t kMostFieldBytes = 8 << 10;
+constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
 constexpr std::size_t kMostConnections = 64;
 constexpr std::size_t kAnsweringThreads = 8;
 constexpr std::chrono::seconds kPatience{30};
@@ -49,13 +54,26 @@ std::string text_of(beast::string_view text) {
   return {text.data(), text.size()};
 }
 
+// Skips cookies, and limits all other fields. Beast throws an exception if it must store a field beyond 64 kB.
+class RequestParser final : public http::request_parser<http::string_body> {
+  void on_field_impl(http::field field, beast::string_view name, beast::string_view value, error_code& error) override {
+    if (field == http::field::cookie) return;
+    if (name.size() + value.size() > kMostFieldBytes) {
+      error = http::error::header_limit;
+    } else {
+      get().insert(field, name, value);
+    }
+  }
+};
+
 Request read_request(const HttpRequest& message) {
   Request request;
   request.method = text_of(message.method_string());
   request.target = text_of(message.target());
   request.host = text_of(message[http::field::host]);
   request.authorization = text_of(message[http::field::authorization]);
-  request.cookie = text_of(message[http::field::cookie]);
+  request.page_token = text_of(message["X-Stakemine-Token"]);
+  request.accepts_html = message[http::field::accept].find("text/html") != beast::string_view::npos;
   request.content_type = text_of(message[http::field::content_type]);
   if (message.count(http::field::origin) > 0) request.origin = text_of(message[http::field::origin]);
   request.body = message.body();
@@ -78,7 +96,7 @@ class Follower : public std::enable_shared_from_this<Follower> {
   void begin(const HttpRequest& request) {
     // Without an answer to a ping, the connection ends after this time.
     stream_.set_option(websocket::stream_base::timeout{kPatience, kPatience, true});
-    stream_.read_message_max(kMostHeaderBytes);
+    stream_.read_message_max(kMostFieldBytes);
     // The client confirms each message before it gets the next one. Otherwise the system would store many for it.
     stream_.control_callback([this](websocket::frame_type kind, beast::string_view) {
       if (kind != websocket::frame_type::pong || !awaits_pong_) return;
@@ -161,8 +179,9 @@ class Server::State::Connection : public std::enable_shared_from_this<Connection
     parser_->header_limit(kMostHeaderBytes);
     parser_->body_limit(kMostBodyBytes);
     stream_.expires_after(kPatience);
-    http::async_read(stream_, buffer_, *parser_,
-                     [self = shared_from_this()](error_code error, std::size_t) { self->has_read(error); });
+    http::async_read_header(stream_, buffer_, *parser_, [self = shared_from_this()](error_code error, std::size_t) {
+      error ? self->has_read(error) : self->ask_for_body();
+    });
   }
 
  private:
@@ -174,13 +193,28 @@ class Server::State::Connection : public std::enable_shared_from_this<Connection
   };
   enum class Next { read, close };
 
+  void ask_for_body() {
+    const HttpRequest& head = parser_->get();
+    constexpr unsigned kHttp11 = 11;
+    if (head.version() < kHttp11 || !beast::iequals(head[http::field::expect], "100-continue")) return read_body();
+    asio::async_write(stream_, asio::buffer(kContinue.data(), kContinue.size()),
+                      [self = shared_from_this()](error_code error, std::size_t) {
+                        if (!error) self->read_body();
+                      });
+  }
+
+  void read_body() {
+    http::async_read(stream_, buffer_, *parser_,
+                     [self = shared_from_this()](error_code error, std::size_t) { self->has_read(error); });
+  }
+
   void has_read(error_code error) {
     if (!error) {
       answer();
     } else if (error == http::error::body_limit) {
       send(error_response(413, "the request is larger than 1 MB"), Next::close);
     } else if (error == http::error::header_limit || error == http::error::buffer_overflow) {
-      send(error_response(431, "the headers are larger than 8 kB"), Next::close);
+      send(error_response(431, "a header is larger than 8 kB, or all headers and cookies exceed 1 MB"), Next::close);
     } else if (error.category() == error_code{http::error::bad_method}.category() &&
                error != http::error::end_of_stream && error != http::error::partial_message) {
       send(error_response(400, "the request is not HTTP"), Next::close);
@@ -240,7 +274,7 @@ class Server::State::Connection : public std::enable_shared_from_this<Connection
   }
   void discard() {
     buffer_.clear();
-    stream_.async_read_some(buffer_.prepare(kMostHeaderBytes),
+    stream_.async_read_some(buffer_.prepare(kMostFieldBytes),
                             [self = shared_from_this()](error_code error, std::size_t) {
                               if (!error) self->discard();
                             });
@@ -257,7 +291,7 @@ class Server::State::Connection : public std::enable_shared_from_this<Connection
   beast::tcp_stream stream_;
   std::shared_ptr<void> place_;
   beast::flat_buffer buffer_{2 * kMostHeaderBytes};
-  std::optional<http::request_parser<http::string_body>> parser_;
+  std::optional<RequestParser> parser_;
   HttpRequest message_;
   bool is_head_ = false;  // whether the next response answers HEAD
 };

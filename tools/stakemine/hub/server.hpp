@@ -12,8 +12,9 @@
 
 namespace stakemine::tools::hub {
 
-/// Listens on the loopback addresses only. Refuses before it allocates: headers beyond 8 kB (431), bodies beyond 1 MB
-/// (413) and more than 64 connections. Sockets are served by one thread; requests are answered on others.
+/// Listens on the loopback addresses only. Refuses before it allocates: headers beyond 1 MB or a single one beyond
+/// 8 kB, except cookies (431), bodies beyond 1 MB (413) and more than 64 connections. Sockets are served by one thread;
+/// requests are answered on others.
 class Server {
  public:
   /// Answers a request; called on several threads at once.
