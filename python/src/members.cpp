@@ -145,22 +145,15 @@ std::optional<config::UnlistedChoice> find_rule(const config::FamilyBase& family
 // \param scripts paths, by their names in messages. \param package the path of a file of this package.
 int run_script(std::vector<std::string> words, const py::object& rules,
                const std::map<std::string, std::string>& scripts, const std::string& package,
-               const std::string& mpi_plug_in, const py::object& check_code) {
+               const std::string& mpi_plug_in, std::vector<std::string> python_code) {
   const Calls calls{rules};
   (void)zeros(1, 1);  // Calls::allow_concurrent_calls() has the reason.
   for (const auto& [name, path] : scripts) config::interpreter().scripts.push_back({name, path});
   config::interpreter().shipped_configs = config::shipped_folder(package);
-  config::interpreter().check_code = [&](const std::string& folder, bool resumes, const auto& notify) {
-    const py::gil_scoped_acquire locked;
-    using Lines = std::vector<std::string>;
-    const auto [hashes, warnings] = check_code(py::bytes(folder), resumes).template cast<std::pair<Lines, Lines>>();
-    for (const std::string& warning : warnings)
-      if (notify) notify(("warning: " + folder).append(": ").append(warning));
-    return hashes;
-  };
+  config::interpreter().python_code = std::move(python_code);
   const auto end = [](void*) {
     config::interpreter().scripts.clear();
-    config::interpreter().check_code = nullptr;
+    config::interpreter().python_code.clear();
   };
   const std::shared_ptr<void> ending{nullptr, end};
   std::vector<char*> argv;

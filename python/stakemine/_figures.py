@@ -23,7 +23,7 @@ class Metrics(NamedTuple):
         return {name: _checked(name, function) for name, function in self.functions.items()}
 
     def objects(self) -> dict[str, Figure]:
-        """The code whose changes a resumed study warns of."""
+        """The code after whose change a resumed study is computed again."""
         return {f"/metrics/{name}": function for name, function in self.functions.items()}
 
 

@@ -79,7 +79,8 @@ def main(arguments: Sequence[str] | None = None) -> NoReturn:
     arguments  such as ["run", "network.json"]; default: those of the script
 
     An exception in a rule ends the run with a one-line message and exit status 1. The finished rounds are stored, but
-    `--resume` does not continue the run. `--resume` also refuses to continue if the script has changed.
+    `--resume` does not continue the run. `--resume` computes a run or a study again if a member or another
+    module has changed, and refuses to continue after any other change of the script.
     """
     from ._state.reach import Reach
 
@@ -97,12 +98,12 @@ def main(arguments: Sequence[str] | None = None) -> NoReturn:
     plug_in = next(filter(os.path.exists, (f"{folder}/stakemine_mpi.so" for folder in folders)), "")
     rules = Rules()
     rules.memory.is_resumed = words[1:2] == ["run"] and "--resume" in words
-    check_code = _resuming.check_for_script(scripts.values())
+    code = _resuming.lines_of_script(scripts.values())
     sys.stdout.flush()
     handler = signal.signal(signal.SIGINT, signal.SIG_DFL)  # Python could not act on it before the command ends.
     try:
         with rules.in_study():
-            sys.exit(_core.main(list(map(os.fsencode, words)), rules, scripts, __file__, plug_in, check_code))
+            sys.exit(_core.main(list(map(os.fsencode, words)), rules, scripts, __file__, plug_in, code))
     finally:
         signal.signal(signal.SIGINT, handler)
 

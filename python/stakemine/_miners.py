@@ -30,8 +30,6 @@ class TaskCode:
         self.trainer, self.evaluate = trainer, evaluate
         self.workers: Workers | None = None
         self.notes: list[str] = []  # They become warnings.
-        self.hashes: list[str] = []  # as in `_resuming.py`
-        self.stored_hashes: list[str] | None = None  # in the checkpoint from which the run has continued
         self._key = 0
         self._of_run: Miners | None = None  # not of a baseline
         self._has_baselines = False
@@ -162,11 +160,10 @@ class Miners:
         """The user's objects get the state in which this run has left them."""
 
     def save(self) -> bytes:
-        return pickle.dumps((self.states, self._code.hashes))
+        return pickle.dumps(self.states)
 
     def restore(self, content: bytes) -> None:
-        (self.states, hashes), self._earlier = pickle.loads(content), {}
-        self._code.stored_hashes = self._code.stored_hashes or hashes
+        self.states, self._earlier = pickle.loads(content), {}
         self._code.count_run(self)
 
 

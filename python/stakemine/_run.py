@@ -186,7 +186,7 @@ def run(config, *, seed=None, rounds=None, threads=None, set=None, out=None, for
     seed, rounds, threads  replace the config's values
     set       values by JSON pointer, such as {"/network/hub/bandwidth": "10 Mbit/s"}; None removes a key
     out       a folder for the results, as `stakemine run` writes it; with `force` it is replaced, with `resume` an
-              interrupted run is continued. Default: no files are written
+              interrupted run is continued, or computed again if your code has changed. Default: no files are written
     progress  whether to show a line of progress; default: on a terminal and in notebooks
     on_round  a function that is called after each round with its columns of `rounds` as attributes. If it raises
               StopIteration, the run ends
@@ -204,13 +204,13 @@ def run(config, *, seed=None, rounds=None, threads=None, set=None, out=None, for
         raise ConfigError([f"out: {out!r} is not legal; expected the folder of the run"])
     start = "force" if force else "resume" if resume else "fresh"
     request = _config.Request(config, changes)
-    if request.objects and resume and _resuming.has_checkpoints(full_path(out)):
-        request.rules.memory.is_resumed = True
     with _own_code.in_workers(request.functions, workers), Line(progress) as line:
         with _own_code.with_true_remedies(request.functions):
-            with _resuming.checked(request.objects, out, start, request.functions.get("/task", {}).get("code")) as code:
+            with _resuming.checked(request.objects, out, start) as code:
+                if request.objects and resume and not code.has_changed and _resuming.has_checkpoints(full_path(out)):
+                    request.rules.memory.is_resumed = True
                 show = line and line.show_round
-                return execute(request, out=out, start=start, show=show, on_round=on_round, code=code, history=history)
+                return execute(request, out=out, start=start, show=show, on_round=on_round, code=code.lines, history=history)
 
 
 def run_of_parts(made: Any) -> Run:

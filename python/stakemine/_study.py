@@ -54,7 +54,7 @@ def run_job(
     start = "force" if force else "resume" if resume else "fresh"
     path = None if out is None else path_text("out", out)
     with Line(progress) as line, _resuming.checked(objects or {}, path, start) as code, rules.in_study():
-        made = job({"out": path, "start": start, "line": line, "code": code, "rules": rules})
+        made = job({"out": path, "start": start, "line": line, "code": code.lines, "rules": rules})
     folder, notes = pathlib.Path(made["directory"]), made["notes"]
     if not made["directory"]:
         result = kind(made["files"])

@@ -5,7 +5,6 @@
 #include "stakemine/config/description.hpp"
 
 #include <atomic>
-#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -19,12 +18,9 @@ struct Interpreter {
                                         const std::string& pointer) = nullptr;
   /// Each run calls it first, with the unlisted choices of its config, and holds the result until it ends.
   std::atomic<std::shared_ptr<void> (*)(const UnlistedChoices& choices)> begin_run = nullptr;
-  std::vector<InputFile> scripts{};  ///< take the place of the program among the inputs of a run
-  std::string shipped_configs{};     ///< their folder
-  using Notify = std::function<void(const std::string& line)>;
-  /// Returns the hashes of a script's other code for a folder's manifest. If the folder is resumed, it warns of
-  /// changes.
-  std::function<std::vector<std::string>(const std::string& folder, bool resumes, const Notify& notify)> check_code{};
+  std::vector<InputFile> scripts{};        ///< take the place of the program among the inputs of a run
+  std::string shipped_configs{};           ///< their folder
+  std::vector<std::string> python_code{};  ///< the hashes of a script's code, as in a manifest
   /// Whether this thread writes a config without the arguments that are bound in Python objects.
   static inline thread_local bool omits_bound_arguments = false;
 };
@@ -32,6 +28,11 @@ struct Interpreter {
 [[nodiscard]] inline Interpreter& interpreter() {
   static Interpreter only;
   return only;
+}
+
+/// The hashes of the Python code of a job: those that its caller has given, or else those of the running script.
+[[nodiscard]] inline const std::vector<std::string>& python_code_of_job(const std::vector<std::string>& given) {
+  return given.empty() ? interpreter().python_code : given;
 }
 
 }  // namespace stakemine::config

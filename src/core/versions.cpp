@@ -3,6 +3,8 @@
 
 #include "stakemine/core/math_library.hpp"
 
+#include "core/python_code.hpp"
+
 #include <algorithm>
 #include <charconv>
 
@@ -31,7 +33,7 @@ std::string hash_of_part(const std::vector<NamedHash>& identity, std::string_vie
 std::vector<NamedHash> input_parts(std::vector<NamedHash> identity) {
   const std::vector<NamedHash> results = results_identity();
   std::erase_if(identity, [&](const NamedHash& part) {
-    return part.name == kBuildPart || !hash_of_part(results, part.name).empty();
+    return part.name == kBuildPart || part.name == kPythonCodePart || !hash_of_part(results, part.name).empty();
   });
   return identity;
 }
@@ -87,6 +89,19 @@ std::uint64_t results_version_of(const std::vector<NamedHash>& identity) {
   return version;
 }
 
+void add_python_code(std::vector<NamedHash>& identity, const std::vector<std::string>& lines) {
+  if (lines.empty()) return;
+  ContentHash hash;
+  for (const std::string& line : lines) hash.add(line + '\n');
+  identity.push_back({std::string{kPythonCodePart}, hash.text()});
+}
+
+bool has_other_python_code(const std::vector<NamedHash>& before, const std::vector<NamedHash>& now) {
+  const std::string stored = hash_of_part(before, kPythonCodePart);
+  const std::string current = hash_of_part(now, kPythonCodePart);
+  return !stored.empty() && !current.empty() && stored != current;
+}
+
 IdentityMatch match_identity(std::string_view stored, std::string_view current) {
   using Kind = IdentityMatch::Kind;
   if (stored == current) return {};
@@ -97,6 +112,8 @@ IdentityMatch match_identity(std::string_view stored, std::string_view current) 
   if (hash_of_part(now, kResultsPart).empty()) return other_input(changed_part(before, now));
   if (std::string reason = describe_other_results(results_version_of(before)); !reason.empty())
     return {Kind::other_results, std::move(reason)};
+  // Other code may also change the config, which has the names and options of functions and the checksum of a module.
+  if (has_other_python_code(before, now)) return {Kind::other_results, std::string{kOtherPythonCode}};
   const std::string changed = changed_part(input_parts(before), input_parts(now));
   if (const std::string math = hash_of_part(before, kMathPart);
       changed.empty() && !math.empty() && math != hash_of_part(now, kMathPart))

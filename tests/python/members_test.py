@@ -92,10 +92,10 @@ class Options(InFolder):
     def test_stop_a_resume_only_if_the_config_changes_them(self):
         for number, on_round in enumerate((stop, None)):
             folder = f"{self.folder}/{number}"
-            sm.run(THREE, set={POLICY: functools.partial(power, exponent=1)}, out=folder, on_round=on_round)
-            with self.assertRaises(sm.ConfigError), self.assertWarns(RuntimeWarning):
+            sm.run(THREE, set={POLICY: {"type": power, "exponent": 1}}, out=folder, on_round=on_round)
+            with self.assertRaises(sm.ConfigError):
                 sm.run(THREE, set={POLICY: {"type": power, "exponent": 2}}, out=folder, resume=True)
-            with self.assertWarnsRegex(RuntimeWarning, "a change of `exponent`"):
+            with self.assertWarnsRegex(RuntimeWarning, "a change of .*`exponent`"):
                 sm.run(THREE, set={POLICY: functools.partial(power, exponent=2)}, out=folder, resume=True)
 
     def test_and_labels_are_not_changed_by_runs(self):
@@ -375,19 +375,19 @@ class Mistakes(InFolder):
         sm.add_member("reward", "in_base")(lambda r: r.shards)
         sm.sweep(file, out=out)
         sm.add_member("reward", "in_base")(lambda r: r.shards**0)
-        with self.assertWarnsRegex(RuntimeWarning, "a change of your reward in_base;"):
+        with self.assertWarnsRegex(RuntimeWarning, "a change of your reward in_base"):
             sm.sweep(file, seeds=2, out=out, resume=True)
 
     def test_resuming_a_script_notices_its_other_modules(self):
         script = "import stakemine as sm, settings\nsm.add_member('reward', 'mine')(lambda r: r.tokens**settings.POWER)"
         pathlib.Path(self.folder, "rules.py").write_text(f"{script}\nsm.main()")
         words = [sys.executable, "-B", "rules.py", "sweep", self.write_sweep("mine"), "--out", "out", "--resume"]
-        warned = []
-        for exponent in (1, 1, 0):
-            pathlib.Path(self.folder, "settings.py").write_text(f"POWER = {exponent}")
+        is_repeated = []
+        for text in ("POWER = 1", "# A comment is no change.\nPOWER = 1", "POWER = 0"):
+            pathlib.Path(self.folder, "settings.py").write_text(text)
             done = subprocess.run(words, cwd=self.folder, capture_output=True, text=True, check=True)
-            warned.append("your module settings" in done.stderr)
-        self.assertEqual(warned, [False, False, True])
+            is_repeated.append("computed again" in done.stderr)
+        self.assertEqual(is_repeated, [False, False, True])
 
     def test_stress_blames_the_rule(self):
         for last in (1, 3):

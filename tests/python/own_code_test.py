@@ -96,13 +96,13 @@ class Resuming(unittest.TestCase):
                 warnings.simplefilter("error", RuntimeWarning)
                 self.assertEqual(sm.run(network(make()), out=self.out, resume=True).parameters[0], 10)
 
-    def test_names_a_changed_setting(self):
-        for is_killed in (False, True):
+    def test_computes_all_rounds_with_a_changed_setting(self):
+        for is_killed, warning in ((False, "a change of `rate` at /task"), (True, "your Python code has changed")):
             self.interrupt(network(Task(0.1)))
             if is_killed:
                 shutil.rmtree(self.out)
-            with self.assertWarnsRegex(RuntimeWarning, "a change of `rate` at /task;"):
-                sm.run(network(), out=self.out, resume=True)
+            with self.assertWarnsRegex(RuntimeWarning, warning):
+                self.assertEqual(sm.run(network(), out=self.out, resume=True).parameters[0], 10)
 
     def test_a_complete_run_notices_other_code(self):
         sm.run(network(aggregation=lambda r: r.updates.mean(0) + 2), out=self.out)
@@ -119,12 +119,10 @@ class Resuming(unittest.TestCase):
         with warnings.catch_warnings():
             warnings.simplefilter("ignore")
             self.assertIsInstance(sm.open(self.out), sm.Sweep)
-        for _ in range(2):
-            with self.assertWarnsRegex(RuntimeWarning, "`factor` at /aggregation"):
-                sweep(2, resume=True)
+        with self.assertWarnsRegex(RuntimeWarning, "`factor` at /aggregation"):
+            sweep(2, resume=True)
         with warnings.catch_warnings():
             warnings.simplefilter("error", RuntimeWarning)
-            sweep(2, force=True)
             sweep(2, resume=True)
 
 

@@ -1,12 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A resumed study notices changed code, also if an older release has stored its hashes."""
+"""A resumed study notices changed code."""
 
-import functools
 import sys
 import tempfile
 import unittest
 import warnings
-from unittest import mock
 
 import stakemine as sm
 from stakemine import _resuming
@@ -41,6 +39,18 @@ def reward(r, total=numpy.sum):
     x = r.shards.astype(DTYPE).astype(KIND)
     return ROOT(x) * SLOTTED.factor + ROUNDED(AVERAGE(x) + SPREAD(x) + pick(x) + total(x))
 """
+ARGUMENTS = """
+import argparse
+args = argparse.Namespace(power=2, resume=False)
+def reward(r):
+    return r.shards ** args.power
+"""
+WRAPPED = """
+import numpy
+square = numpy.vectorize(lambda x: x ** 2)
+def reward(r):
+    return square(r.shards)
+"""
 
 
 def with_rule(text):
@@ -50,16 +60,11 @@ def with_rule(text):
 
 
 def warnings_of_study(folder, text):
-    _resuming._left.clear()  # as in a new process
+    _resuming._latest_calls.clear()  # as in a new process
     with warnings.catch_warnings(record=True) as caught:
         warnings.simplefilter("always")
         sm.sweep(CONFIG, {"/rounds": [2]}, set=with_rule(text), seeds=1, out=f"{folder}/out", resume=True)
     return "".join(str(warning.message) for warning in caught if "a change of" in str(warning.message))
-
-
-def store_with_old_hashes(folder, text=RULE, version=1):
-    with mock.patch.object(_resuming, "_hashes", functools.partial(_resuming._hashes, version=version)):
-        warnings_of_study(folder, text)
 
 
 class Resuming(unittest.TestCase):
@@ -78,10 +83,8 @@ class Resuming(unittest.TestCase):
         for number, part in (("1", "Settings"), ("2", "Settings"), ("3", "Settings"), ("4", "Level")):
             with self.subTest(number), tempfile.TemporaryDirectory() as folder:
                 changed = CLASSES.replace(number, "9")
-                store_with_old_hashes(folder, CLASSES)
                 self.assertEqual([warnings_of_study(folder, CLASSES) for _ in range(2)], ["", ""])
                 self.assertIn(f"a change of `{part}` at", warnings_of_study(folder, changed))
-                self.assertEqual(_resuming._hashes(with_rule(changed), 1), _resuming._hashes(with_rule(CLASSES), 1))
 
     def test_functions_and_types_are_compared_by_name(self):
         for old, new, part in (
@@ -97,27 +100,25 @@ class Resuming(unittest.TestCase):
             ("7", "8", "`SLOTTED`"),
         ):
             with self.subTest(old), tempfile.TemporaryDirectory() as folder:
-                store_with_old_hashes(folder, FUNCTIONS, version=2)
                 self.assertEqual([warnings_of_study(folder, FUNCTIONS) for _ in range(2)], ["", ""])
                 self.assertIn(f"a change of {part} at", warnings_of_study(folder, FUNCTIONS.replace(old, new)))
 
-    def test_an_unchanged_older_study_gets_the_new_hashes(self):
+    def test_only_the_used_arguments_of_a_script_are_compared(self):
         with tempfile.TemporaryDirectory() as folder:
-            store_with_old_hashes(folder)
-            self.assertEqual(warnings_of_study(folder, RULE), "")
-            self.assertIn("the code", warnings_of_study(folder, RULE.replace("{3, 4}", "{3, 5}")))
+            texts = (ARGUMENTS, ARGUMENTS.replace("False", "True"))
+            self.assertEqual([warnings_of_study(folder, text) for text in texts], ["", ""])
+            self.assertIn("a change of `args` at", warnings_of_study(folder, ARGUMENTS.replace("2", "3")))
 
-    def test_an_older_study_is_compared_by_the_old_hash(self):
+    def test_a_function_that_a_library_wraps_is_compared(self):
         with tempfile.TemporaryDirectory() as folder:
-            store_with_old_hashes(folder)
-            said = warnings_of_study(folder, RULE.replace("9), 1", "9), 2"))
-            self.assertIn("a change of `POWER` at /incentives/reward;", said)
+            self.assertEqual([warnings_of_study(folder, WRAPPED) for _ in range(2)], ["", ""])
+            self.assertIn("a change of the code at", warnings_of_study(folder, WRAPPED.replace("2", "3")))
 
-    def test_the_old_hash_is_that_of_its_release(self):
+    def test_a_plain_function_has_the_hashes_of_the_last_release(self):
         stored = {"`POWER` at /incentives/reward": "080a9ed428559ef6"}
         if sys.version_info[:2] == (3, 11):
-            stored["the code at /incentives/reward"] = "498eb212f4e86c0c"
-        self.assertLessEqual(stored.items(), _resuming._hashes(with_rule(RULE), 1).items())
+            stored["the code at /incentives/reward"] = "d7e44f59642e632e"
+        self.assertLessEqual(stored.items(), _resuming._hashes(with_rule(RULE)).items())
 
 
 if __name__ == "__main__":

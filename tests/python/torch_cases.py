@@ -385,7 +385,7 @@ class StoredRuns(Case):
                     with self.subTest(name), self.assertRaisesRegex(sm.ConfigError, "exists already"):
                         sm.run(network(None), set=model(is_own=is_own, **{name: 0.5}), out=f"{folder}/run", resume=True)
 
-    def test_are_not_resumed_with_other_code(self):
+    def test_are_computed_again_with_other_code(self):
         def run(folder, result):
             names = {"nn": nn, "__name__": "__main__"}
             exec(f"class Net(nn.Linear):\n def forward(self, x):\n  return super().forward(x){result}", names)
@@ -401,8 +401,8 @@ class StoredRuns(Case):
                 first = run(old, " * 2")
             self.assertEqual([run(folder, " * 2") for folder in (old, new, new)], [first] * 3)
             for folder, result in ((new, " * 3"), (new, " / 2"), (old, " * 2.5")):
-                with self.subTest(result), self.assertRaisesRegex(sm.ConfigError, "exists already"):
-                    run(folder, result)
+                with self.subTest(result), self.assertWarnsRegex(RuntimeWarning, "computed again"):
+                    self.assertNotEqual(run(folder, result), first)
 
     def test_are_the_start_of_another_run(self):
         module = nn.Sequential(nn.Linear(4, 4), nn.BatchNorm1d(4), nn.Linear(4, 2))

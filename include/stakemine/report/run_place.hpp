@@ -22,6 +22,8 @@ struct RunPlace {
   std::unique_ptr<RunDirectory> directory;  ///< locked for this process
   std::filesystem::path checkpoints;
   bool is_complete = false;  ///< whether the run to be resumed is already complete
+  /// Whether other Python code has computed the run to be resumed, which has no checkpoints.
+  bool has_other_code = false;
 };
 
 /// Locks the next free one of runs/NAME-1, runs/NAME-2, …
@@ -35,7 +37,8 @@ std::filesystem::path publish(const RunPlace& place, const std::function<void(co
 /// …, or the last one to resume. \throws UserError if `start` does not allow this content, InUseError if another
 /// process writes this run. Only those who can read the config's data can read these folders.
 [[nodiscard]] RunPlace place_run(const experiment::ExperimentConfig& config, const std::filesystem::path& out,
-                                 RunStart start, const std::vector<NamedHash>& inputs);
+                                 RunStart start, const std::vector<NamedHash>& inputs,
+                                 const std::vector<std::string>& python_code = {});
 
 /// The first free one of `<target>.old-1`, `<target>.old-2`, …, for files that a resumed run cannot continue.
 [[nodiscard]] std::filesystem::path place_for_old_run(const std::filesystem::path& target);

@@ -9,8 +9,7 @@ import functools
 import hashlib
 import types
 
-VERSION = 3  # It is stored with each hash. Version 1 missed some constants, and version 2 the functions of libraries.
-MARK = "2:"  # This is the version that last changed hash_of_code().
+MARK = "2:"  # This is the version of hash_of_code().
 
 
 def hash_of_code(code: types.CodeType) -> str:

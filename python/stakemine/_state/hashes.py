@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import argparse
 import enum
 import functools
 import hashlib
@@ -17,7 +18,7 @@ import numpy
 
 from .._arrays import Arrays
 from . import source
-from .code_hash import VERSION, hash_of_code
+from .code_hash import hash_of_code
 from .memory import given_attributes
 from .reach import Reach
 
@@ -25,12 +26,12 @@ _DEEPEST, _MAX_ITEMS, _MAX_NUMBERS = 4, 1000, 100_000  # What exceeds these is c
 _PLAIN = (type(None), numbers.Number, str, bytes, os.PathLike, range)
 
 
-def hashes_of(values: Mapping[str, Any], version: int = VERSION) -> dict[str, str]:
+def hashes_of(values: Mapping[str, Any]) -> dict[str, str]:
     """A hash for each part, by a name for users. `values` are parts of configs, by JSON pointer."""
     parts: dict[str, list[Any]] = {}
     for pointer, value in values.items():
         for path, found in _objects_in(value, pointer):
-            for name, part in _parts_of(found, version):
+            for name, part in _parts_of(found):
                 parts.setdefault(f"{name} at {path}", []).append(part)
     return {name: hashlib.sha256(repr(part).encode()).hexdigest()[:16] for name, part in parts.items()}
 
@@ -43,25 +44,30 @@ def _objects_in(value: Any, pointer: str) -> Iterator[tuple[str, Any]]:
         yield pointer.removesuffix("/type"), value
 
 
-def _parts_of(value: Any, version: int) -> Iterator[tuple[str, Any]]:
+def _parts_of(value: Any) -> Iterator[tuple[str, Any]]:
     attributes = _attributes_of(value)
     is_ours = source.package_of(type(value)) == "stakemine"
     reach = Reach(attributes.values() if is_ours or isinstance(value, types.ModuleType) else [value])
-    yield "the code", sorted({repr(_code_of(function, version)) for function in reach.functions})
-    more = _hidden_attributes_of(value) if version > 2 else {}
-    for name, setting in (*attributes.items(), *more.items(), *reach.variables):
+    yield "the code", sorted({repr(_code_of(function)) for function in reach.functions})
+    for name, setting in (*attributes.items(), *_hidden_attributes_of(value).items(), *reach.variables):
         is_in_code = isinstance(setting, types.FunctionType) and setting.__name__ == name and setting in reach.functions
-        if not is_in_code and (plain := _plain(setting, _DEEPEST, version)) is not None:
+        if not is_in_code and (plain := _plain(_used_part(setting, reach), _DEEPEST)) is not None:
             yield f"`{name}`", plain
 
 
-def _code_of(function: types.FunctionType, version: int) -> Any:
-    defaults = [function.__defaults__, function.__kwdefaults__]
-    if version > 1:
-        return hash_of_code(function.__code__), _plain(defaults, _DEEPEST, version)
-    nested = source.nested_code(function.__code__)
-    code = [(block.co_code, block.co_names, _plain(block.co_consts, 2, version)) for block in nested]
-    return code, _plain(defaults, 2, version)
+def _used_part(setting: Any, reach: Reach) -> Any:
+    """A script's arguments include `--resume` or the number of a part, so only those count that the code names."""
+    if not isinstance(setting, argparse.Namespace):
+        return setting
+    blocks = (block for function in reach.functions for block in source.nested_code(function.__code__))
+    words = {word for block in blocks for word in block.co_names}
+    if words & {"getattr", "vars", "__dict__"}:
+        return setting
+    return argparse.Namespace(**{name: value for name, value in vars(setting).items() if name in words})
+
+
+def _code_of(function: types.FunctionType) -> Any:
+    return hash_of_code(function.__code__), _plain([function.__defaults__, function.__kwdefaults__], _DEEPEST)
 
 
 def _attributes_of(value: Any) -> dict[str, Any]:
@@ -98,48 +104,58 @@ def _attributes_in(holders: Iterable[Any]) -> dict[str, Any]:
     return {name: part for name, part in named if not name.startswith("__")}
 
 
-def _settings_of_class(kind: type, depth: int, version: int) -> Any:
+def _settings_of_class(kind: type, depth: int) -> Any:
     """None if it has only code."""
     if issubclass(kind, enum.Enum):  # Through its class, each member leads to all others.
         attributes = {name: member.value for name, member in kind.__members__.items()}
     else:
         attributes = _attributes_in(_own_bases(kind))
-    return [(name, plain) for name, plain in _plain(attributes, depth, version) if plain is not None] or None
+    return [(name, plain) for name, plain in _plain(attributes, depth) if plain is not None] or None
 
 
-def _plain(value: Any, depth: int, version: int) -> Any:
+def _plain(value: Any, depth: int) -> Any:
     """What is equal in each process that runs the same script; None for all else."""
-    content = _content_of(value, depth, version)
-    if version < 3 or isinstance(value, _PLAIN):
+    content = _content_of(value, depth)
+    if isinstance(value, _PLAIN):
         return content
     if isinstance(value, numpy.dtype):
         return str(value)
     if name := _name_of(value):
         return name, content
     if depth > 0 and (hidden := _hidden_attributes_of(value)):
-        return type(value).__name__, _content_of(_attributes_of(value) | hidden, depth, version)
+        return type(value).__name__, _content_of(_attributes_of(value) | hidden, depth)
     return content
 
 
-def _content_of(value: Any, depth: int, version: int) -> Any:
+def _content_of(value: Any, depth: int) -> Any:
     if isinstance(value, _PLAIN):
         return value
     if isinstance(value, numpy.ndarray) and not value.dtype.hasobject:
         return value.shape, hashlib.sha256(value.flat[:_MAX_NUMBERS].tobytes()).digest()
-    if version > 1 and depth > 0 and isinstance(value, type):
-        return _settings_of_class(value, depth, version)
-    if depth == 0 or isinstance(value, (type, types.FunctionType)) or hasattr(type(value), "named_modules"):
+    if depth > 0 and isinstance(value, type):
+        return _settings_of_class(value, depth)
+    if depth == 0 or isinstance(value, (type, types.FunctionType)):
         return None
+    if hasattr(type(value), "named_modules"):
+        return [(name, _layer_of(layer, depth)) for name, layer in value.named_modules()]
     if isinstance(value, (list, tuple)):
-        return [_plain(item, depth - 1, version) for item in value[:_MAX_ITEMS]]
+        return [_plain(item, depth - 1) for item in value[:_MAX_ITEMS]]
     if isinstance(value, dict):
         keys = list(value)[:_MAX_ITEMS]
-        return [(_plain(key, 1, version), _plain(value[key], depth - 1, version)) for key in keys]
-    if version > 1 and isinstance(value, (set, frozenset)):  # It has no beginning, so a huge one counts by its size.
+        return [(_plain(key, 1), _plain(value[key], depth - 1)) for key in keys]
+    if isinstance(value, (set, frozenset)):  # It has no beginning, so a huge one counts by its size.
         items = value if len(value) <= _MAX_NUMBERS else ()
-        return "set", len(value), sorted(repr(_plain(item, depth - 1, version)) for item in items)
-    if version > 1 and isinstance(value, slice):
-        return "slice", _plain([value.start, value.stop, value.step], 1, version)
+        return "set", len(value), sorted(repr(_plain(item, depth - 1)) for item in items)
+    if isinstance(value, slice):
+        return "slice", _plain([value.start, value.stop, value.step], 1)
     if source.is_own(type(value)) or source.package_of(type(value)) in ("flwr", "types", "argparse"):
-        return type(value).__name__, _plain(_attributes_of(value), depth, version)
+        return type(value).__name__, _plain(_attributes_of(value), depth)
+    if source.package_of(type(value)) == "sklearn" and hasattr(value, "get_params"):
+        return type(value).__name__, _plain(value.get_params(deep=False), depth)
     return None
+
+
+def _layer_of(layer: Any, depth: int) -> Any:
+    """The class and the options of a PyTorch module, without what training changes."""
+    options = {name: value for name, value in vars(layer).items() if name != "training" and not name.startswith("_")}
+    return type(layer).__name__, _plain(options, depth)

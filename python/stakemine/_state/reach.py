@@ -96,6 +96,8 @@ class Reach:
         kind = type(value)
         if source.package_of(kind) in _OPEN_LIBRARIES or self._is_own(kind):
             parts += [kind, getattr(value, "__dict__", None)]
+        elif callable(value):  # It may wrap a function of the user's, as numpy.vectorize and compilers do.
+            parts += map(getattr(value, "__dict__", {}).get, ("__wrapped__", "pyfunc"))
         return parts
 
     def _visit_class(self, kind: type) -> None:

@@ -18,6 +18,7 @@
 #include "config/interpreter.hpp"
 #include "core/out_of_memory.hpp"
 #include "core/platform/folder_access.hpp"
+#include "core/python_code.hpp"
 #include "experiment/config/changed_in_code.hpp"
 #include "experiment/config/data_audience.hpp"
 #include "experiment/resources/memory_watch.hpp"
@@ -97,12 +98,12 @@ RunJob::RunJob(experiment::ExperimentConfig network, RunJobOptions options)
     throw UserError("--trace: a resumed run has no complete trace; expected --resume or --trace, not both");
   if (wanted.writes_trace && !wanted.out) throw UserError("--trace: needs a run directory; add --out");
   state_->manifest = begin_manifest(command_of_single_run(wanted.command_line));
-  state_->manifest.python_code = wanted.python_code;
   state_->manifest.inputs = state_->inputs.hashes();
   if (wanted.ranks->count() > 1) check_ranks(*wanted.ranks, config, state_->manifest);
-  if (wanted.out) state_->place = place_run(config, *wanted.out, wanted.start, state_->inputs.hashes());
-  if (const auto& check = config::interpreter().check_code; check && state_->place)
-    state_->manifest.python_code = check(state_->place->target, wanted.start == RunStart::resume, wanted.notify);
+  // The ranks do not compare it, because a script's variables may depend on the rank.
+  const std::vector<std::string>& code = config::python_code_of_job(wanted.python_code);
+  state_->manifest.python_code = code;
+  if (wanted.out) state_->place = place_run(config, *wanted.out, wanted.start, state_->inputs.hashes(), code);
 }
 
 RunJob::~RunJob() = default;
@@ -255,6 +256,7 @@ void RunJob::State::set_aside_other_results(experiment::Checkpoints& checkpoints
   std::string reason = checkpoints.describe_other_results();
   if (reason.empty() && is_run_directory(place->target) && !experiment::Checkpoints::exist_in(checkpoints.folder()))
     reason = describe_other_results(read_manifest(place->target / "manifest.json").results_version);
+  if (reason.empty() && place->has_other_code) reason = kOtherPythonCode;
   if (!reason.empty()) set_aside(checkpoints, reason);
 }
 

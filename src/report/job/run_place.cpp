@@ -12,6 +12,7 @@
 #include "stakemine/report/stress_report.hpp"
 
 #include "core/normal_path.hpp"
+#include "core/python_code.hpp"
 #include "experiment/config/data_audience.hpp"
 #include "experiment/config/identity_text.hpp"
 #include "experiment/config/old_formats.hpp"
@@ -101,6 +102,12 @@ Stored stored_in(const fs::path& target, const experiment::ExperimentConfig& con
   return is_complete ? Stored::complete_run : Stored::interrupted_run;
 }
 
+bool has_run_of_other_code(const fs::path& target, const std::vector<std::string>& python_code) {
+  if (python_code.empty() || !is_run_directory(target) || is_stress_directory(target)) return false;
+  const std::vector<std::string> stored = read_manifest(target / "manifest.json").python_code;
+  return !stored.empty() && stored != python_code;
+}
+
 // A finished run has no checkpoint, and its noise and schedules were made for its number of rounds.
 void refuse_more_rounds(const fs::path& target, const experiment::ExperimentConfig& config) {
   if (!is_run_directory(target) || !path_exists(target / "model.json")) return;
@@ -118,7 +125,7 @@ void refuse_more_rounds(const fs::path& target, const experiment::ExperimentConf
 }  // namespace
 
 RunPlace place_run(const experiment::ExperimentConfig& config, const fs::path& out, RunStart start,
-                   const std::vector<NamedHash>& inputs) {
+                   const std::vector<NamedHash>& inputs, const std::vector<std::string>& python_code) {
   const bool resumes = start == RunStart::resume;
   if (resumes && config.runtime.clock == experiment::Clock::wall)
     throw UserError("--resume: a run on the wall clock can't be resumed; expected the clock \"virtual\"");
@@ -134,8 +141,12 @@ RunPlace place_run(const experiment::ExperimentConfig& config, const fs::path& o
         fmt::format("{}: a run was interrupted here; resume it with --resume, start again with --force, or name "
                     "another --out",
                     place.target.string()));
-  if (resumes && !has_checkpoints) refuse_more_rounds(place.target, config);
-  const Stored stored = resumes && !has_checkpoints ? stored_in(place.target, config, inputs) : Stored::no_run;
+  Stored stored = Stored::no_run;
+  if (resumes && !has_checkpoints) {
+    refuse_more_rounds(place.target, config);
+    place.has_other_code = has_run_of_other_code(place.target, python_code);
+    stored = place.has_other_code ? Stored::interrupted_run : stored_in(place.target, config, inputs);
+  }
   place.is_complete = stored == Stored::complete_run;
   if (place.is_complete && OwnedFolder::is_marked(place.target)) {
     OwnedFolder finished;  // A process was killed after it had named the folder, but before it removed its mark.
@@ -190,6 +201,7 @@ std::string run_identity(experiment::ExperimentConfig config, const Manifest& bu
   std::vector<NamedHash> parts{{"config", fmt::format("{:016x}", hash_text(experiment::identity_text(config)))},
                                hash_of(build)};
   parts.insert(parts.end(), build.inputs.begin(), build.inputs.end());
+  add_python_code(parts, build.python_code);
   for (NamedHash& part : results_identity()) parts.push_back(std::move(part));
   return join_hashes(parts);
 }

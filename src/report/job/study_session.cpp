@@ -6,6 +6,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "config/interpreter.hpp"
+#include "core/python_code.hpp"
 #include "report/job/failed_write.hpp"
 #include "report/job/same_ranks.hpp"
 #include "report/store/stored_summary.hpp"
@@ -49,9 +50,20 @@ std::vector<NamedHash> agreed_identity(std::vector<NamedHash> identity, const co
   return identity;
 }
 
-study::Journal open_journal(StudyDirectory& directory, const StudyDestination& destination,
-                            std::vector<NamedHash> identity) {
-  if (destination.prepare) destination.prepare(directory, identity);
+bool has_runs_of_other_code(const std::filesystem::path& folder, const std::vector<NamedHash>& code) {
+  if (code.empty() || !has_journal(folder)) return false;
+  return has_other_python_code(study::Journal::read(folder / kJournalName).identity, code);
+}
+
+study::Journal open_journal(StudyDirectory& directory, const StudyJobOptions& options,
+                            const StudyDestination& destination, std::vector<NamedHash> identity) {
+  std::vector<NamedHash> code;
+  add_python_code(code, config::python_code_of_job(options.python_code));
+  // A study of other code is not extended, but set aside as it is.
+  const bool resumes = options.out && options.start == StudyStart::resume;
+  const bool starts_again = resumes && has_runs_of_other_code(directory.path(), code);
+  if (destination.prepare && !starts_again) destination.prepare(directory, identity);
+  identity.insert(identity.end(), code.begin(), code.end());
   return directory.open(std::move(identity));
 }
 
@@ -63,11 +75,9 @@ StudySession::StudySession(const StudyJobOptions& options, const StudyDestinatio
       manifest_(begin_manifest(options.command_line)),
       identity_(agreed_identity(std::move(identity), inputs)),
       directory_(checked_study_folder(options, destination, inputs.audience())),
-      journal_(open_journal(directory_, destination, identity_)) {
+      journal_(open_journal(directory_, options, destination, identity_)) {
   if (study::ranks_of_study().count() > 1) study::copy_journal_from_first_rank(journal_);
-  manifest_.python_code = options.python_code;
-  if (const auto& check = config::interpreter().check_code; check && options.out)
-    manifest_.python_code = check(directory_.path(), options.start == StudyStart::resume, options.notify);
+  manifest_.python_code = config::python_code_of_job(options.python_code);
   manifest_.inputs = inputs.hashes();
   if (options.notify && !directory_.set_aside().empty()) options.notify(directory_.set_aside());
   if (options.out && destination.kind == FolderKind::plan)  // A resumed plan replaces or removes both of its runs.

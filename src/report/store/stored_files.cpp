@@ -8,6 +8,7 @@
 #include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/study_directory.hpp"
 
+#include "core/python_code.hpp"
 #include "report/store/old_formats.hpp"
 #include "report/store/stored_summary.hpp"
 #include "study/old_identity.hpp"
@@ -100,6 +101,7 @@ study::StoredTrials read_trials(const fs::path& directory, const study::Study& s
     return part == trials || (scale != nullptr && part == study::identity_with_resources(*scale).front());
   };
   std::optional<std::uint64_t> version;
+  std::vector<NamedHash> earlier_identity;
   const auto read = [&](const fs::path& folder) {
     study::StoredTrials stored = study::Journal::read(folder / kJournalName);
     if (stored.format == 0) return stored;
@@ -109,6 +111,12 @@ study::StoredTrials read_trials(const fs::path& directory, const study::Study& s
                       "commands of all parts with this release",
                       directory.string()));
     version = results_version_of(stored.identity);
+    if (has_other_python_code(earlier_identity, stored.identity))
+      throw UserError(
+          fmt::format("{}: different Python code computed its parts, and their numbers must not be mixed; resume all "
+                      "parts with the same code",
+                      directory.string()));
+    earlier_identity = stored.identity;
     if (!stored.identity.empty() && std::ranges::none_of(stored.identity, is_of_study))
       throw UserError(fmt::format("{}: its {} differ from those of the runs in {}; undo the change",
                                   (directory / described_by).string(), trials.name, (folder / kJournalName).string()));
