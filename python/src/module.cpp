@@ -8,6 +8,7 @@
 #include "stakemine/core/input_notes.hpp"
 #include "stakemine/core/interruption.hpp"
 #include "stakemine/core/tree_sum.hpp"
+#include "stakemine/protocol/round_history.hpp"
 #include "stakemine/report/page.hpp"
 #include "stakemine/report/run_job.hpp"
 #include "stakemine/report/stored_files.hpp"
@@ -29,7 +30,6 @@
 
 #include <algorithm>
 #include <limits>
-#include <numeric>
 #include <optional>
 #include <sstream>
 
@@ -160,14 +160,6 @@ py::dict describe(report::RunJobResult&& job, const experiment::ExperimentConfig
   return made;
 }
 
-// The first rounds are all kept in memory, since even a very long run may be stopped early.
-std::vector<Round> all_rounds(Round rounds) {
-  constexpr Round kMost = 100'000;
-  std::vector<Round> all(std::min(rounds, kMost));
-  std::iota(all.begin(), all.end(), Round{1});
-  return all;
-}
-
 py::dict run(const std::string& text, const std::string& file, const std::vector<std::string>& changes,
              const py::dict& functions, const py::object& on_round, const py::object& show,
              const std::optional<std::string>& out, const std::string& start, const std::vector<std::string>& code,
@@ -179,13 +171,14 @@ py::dict run(const std::string& text, const std::string& file, const std::vector
   put_functions(config, functions, calls);
   Watcher watcher{on_round, show, calls};
   std::vector<std::string> notes;
-  const Round rounds = config.rounds;
+  std::vector<Round> wanted_rounds;  // A folder has all rounds in its files.
+  if (!out) wanted_rounds.push_back(protocol::RoundHistory::kEveryRound);
   report::RunJob job{std::move(config),
                      {.out = out ? std::optional<std::filesystem::path>{*out} : std::nullopt,
                       .start = start == "resume"  ? report::RunStart::resume
                                : start == "force" ? report::RunStart::replace
                                                   : report::RunStart::fresh,
-                      .wanted_rounds = all_rounds(rounds),
+                      .wanted_rounds = wanted_rounds,
                       .command_line = {"python", "run"},
                       .progress = &watcher,
                       .notify = [&](const std::string& line) { notes.push_back(printable(line)); },

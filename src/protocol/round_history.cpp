@@ -17,7 +17,8 @@ void RoundHistory::add(const RoundRecord& record) {
   last_ = record;
   if (!keeps(record.round)) return;
   kept_.push_back(record);
-  if (kept_.size() <= kMaximum + wanted_.size()) return;
+  const bool wants_every_round = !wanted_.empty() && wanted_.back() == kEveryRound;
+  if (wants_every_round || kept_.size() <= kMaximum + wanted_.size()) return;
   stride_ *= 2;
   std::erase_if(kept_, [this](const RoundRecord& round) { return !keeps(round.round); });
 }

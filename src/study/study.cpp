@@ -6,6 +6,7 @@
 #include "stakemine/core/interruption.hpp"
 #include "stakemine/core/platform.hpp"
 #include "stakemine/experiment/simulate.hpp"
+#include "stakemine/protocol/round_history.hpp"
 #include "stakemine/study/journal.hpp"
 #include "stakemine/tasks/loaded_data.hpp"
 
@@ -30,7 +31,6 @@
 #include <chrono>
 #include <iterator>
 #include <new>
-#include <numeric>
 #include <utility>
 
 #include <fmt/core.h>
@@ -141,13 +141,9 @@ class StudyLoop {
     return config.runtime.clock == experiment::Clock::wall ? 1 : std::min(wanted, grant.threads);
   }
 
-  std::vector<Round> wanted_rounds(const experiment::ExperimentConfig& config) const {
-    constexpr Round kMostKept = 100'000;
-    std::vector<Round> wanted(options_.keeps_rounds ? std::min(config.rounds, kMostKept) : 0);
-    std::iota(wanted.begin(), wanted.end(), Round{1});
-    for (const Round round : study_.wanted_rounds())
-      if (wanted.empty() || round > wanted.back()) wanted.push_back(round);
-    return wanted;
+  std::vector<Round> wanted_rounds() const {
+    if (options_.keeps_rounds) return {protocol::RoundHistory::kEveryRound};
+    return study_.wanted_rounds();
   }
 
   // Returns nullopt if the trial was interrupted.
@@ -175,7 +171,7 @@ class StudyLoop {
       network::FaultStrikes strikes = experiment::no_strikes(config);
       const experiment::RunResult result =
           experiment::simulate_as_is(config, {.stop = options_.stop,
-                                              .wanted_rounds = wanted_rounds(config),
+                                              .wanted_rounds = wanted_rounds(),
                                               .target_accuracy = options_.target_accuracy,
                                               .inputs = options_.inputs,
                                               .data = is_measured ? nullptr : &data_,

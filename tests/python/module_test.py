@@ -74,6 +74,12 @@ class Runs(unittest.TestCase):
             os._exit(0 if sm.run("quickstart", rounds=5, threads=2).digest == run.digest else 1)
         self.assertEqual(os.waitpid(child, 0)[1], 0)
 
+    def test_have_all_rounds_without_a_folder(self):
+        run = sm.run({"rounds": 104_500, "task": {"type": "synthetic", "shards": 1}, "miners": [{"count": 1}]})
+        for table in (run.rounds, run.waits):
+            np.testing.assert_array_equal(table.index, np.arange(1, 104_501))
+        self.assertAlmostEqual(run.rounds["duration_s"].sum() / run.summary["virtual_time_s"], 1)
+
     def test_resume_in_their_folder(self):
         def stop(done):
             if done.round == 5:

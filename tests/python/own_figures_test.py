@@ -88,9 +88,9 @@ class OwnFigures(unittest.TestCase):
         self.assertIn('"measure":"richest"', curve.page)
 
     def test_it_sees_all_rounds_of_a_long_run(self):
-        network = NETWORK | {"rounds": 10_500, "miners": [{"count": 1}], "task": {"type": "synthetic", "shards": 1}}
+        network = NETWORK | {"rounds": 104_500, "miners": [{"count": 1}], "task": {"type": "synthetic", "shards": 1}}
         sweep = sm.sweep(network, {COUNT: [1]}, seeds=1, metrics={"seen": lambda run: len(run.rounds)})
-        self.assertEqual(list(sweep.runs["seen"]), [10_500])
+        self.assertEqual(list(sweep.runs["seen"]), [104_500])
 
     def test_mistakes_are_named(self):
         for metric, error, words in (

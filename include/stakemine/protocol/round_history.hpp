@@ -8,6 +8,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <limits>
 #include <vector>
 
 namespace stakemine::protocol {
@@ -18,6 +19,8 @@ class RoundHistory {
  public:
   static constexpr std::size_t kMaximum = 4096;
   [[deprecated("use kMaximum")]] static constexpr std::size_t kMost = kMaximum;
+  /// If this is the last of the wanted rounds, all rounds are kept.
+  static constexpr Round kEveryRound = std::numeric_limits<Round>::max();
 
   RoundHistory() = default;
   /// \param wanted rounds that are kept regardless of the stride, ascending.

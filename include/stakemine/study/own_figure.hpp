@@ -17,7 +17,7 @@
 namespace stakemine::study {
 
 /// A named function of a run's result. It returns nothing if the run has no such figure. Several threads may call it at
-/// once. The result has all of the first 100,000 rounds. A study reports the mean over the seeds.
+/// once. The result has all rounds. A study reports the mean over the seeds.
 class OwnFigure {
  public:
   using OfResult = std::function<std::optional<double>(const experiment::RunResult&)>;

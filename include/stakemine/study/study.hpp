@@ -127,7 +127,7 @@ struct StudyOptions {
   /// Whether the study reads neither the state nor a metric of a user's own work. With /task/costs, that work is then
   /// not computed.
   bool asks_only_times = false;
-  bool keeps_rounds = false;  ///< whether each result has all of its first 100,000 rounds, as an OwnFigure expects
+  bool keeps_rounds = false;  ///< whether each result has all of its rounds, as an OwnFigure expects
 };
 
 /// Whether this part of the study contains the trial.
