@@ -6,6 +6,7 @@ stakemine_module(NAME core
           decimal_share.cpp platform/fiber.cpp platform/thread_room.cpp
           platform/busy_time.cpp platform/child_process.cpp platform/crash_catcher.cpp platform/interleaving.cpp
           platform/audience.cpp platform/folder_access.cpp platform/file_access.cpp normal_path.cpp shell_words.cpp
+          quoted_cells.cpp
   LIBRARIES fmt::fmt
   PRIVATE_LIBRARIES Boost::headers)
 target_include_directories(stakemine_core SYSTEM PRIVATE ${STAKEMINE_XXHASH_INCLUDE_DIR})

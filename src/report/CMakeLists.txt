@@ -106,9 +106,11 @@ stakemine_module(NAME report
     page_data/page.cpp
     page_data/page_json.cpp
     page_data/page_parts.cpp
+    page_data/page_paths.cpp
     page_data/plan_page.cpp
     page_data/scale_comparison.cpp
     page_data/scale_page.cpp
+    page_data/shared_page.cpp
     page_data/shares.cpp
     page_data/stored_stress.cpp
     page_data/sweep_page.cpp

@@ -12,6 +12,7 @@
 
 #include "core/memory_limit.hpp"
 #include "core/out_of_memory.hpp"
+#include "core/quoted_cells.hpp"
 #include "engine/thread_limits.hpp"
 #include "experiment/run/simulate_as_is.hpp"
 #include "experiment/summary/chance_faults.hpp"
@@ -156,7 +157,7 @@ class StudyLoop {
     const auto began = SteadyClock::now();
     bool work_lacks_memory = false;
     const auto note_failure = [&](const std::exception& error, std::string line) {
-      record.failure = std::move(line);
+      record.failure = without_quoted_cells(std::move(line));
       if (work_lacks_memory || is_lack_of_memory(error)) record.figures = {{kLacksMemoryFact, 1}};
     };
     try {

@@ -6,6 +6,7 @@
 
 #include "core/normal_path.hpp"
 #include "core/printable.hpp"
+#include "core/quoted_cells.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -24,7 +25,8 @@ std::string name_in_result(const std::filesystem::path& file, const ExperimentCo
 }
 
 std::string warning_in_result(const std::string& file, const std::string& what, const ExperimentConfig& config) {
-  return printable(file == config.file ? what : name_in_result(file, config) + ": " + what);
+  const std::string stored = without_quoted_cells(what);
+  return printable(file == config.file ? stored : name_in_result(file, config) + ": " + stored);
 }
 
 using WarningsCodec = config::Codec<std::vector<std::string>>;

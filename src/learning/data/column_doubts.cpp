@@ -302,15 +302,16 @@ std::vector<std::string> doubts_of_placeholders(const std::vector<std::string>& 
   return doubts;
 }
 
-std::string doubt_of_spellings(const std::string& column, const std::vector<std::string>& texts) {
+std::string doubt_of_spellings(const std::string& column, const std::vector<std::string>& texts,
+                               std::string_view counted) {
   std::map<std::string, std::string_view> by_key;
   for (const std::string& text : texts) {
     const auto [known, is_new] = by_key.emplace(config::spelling_key(text), text);
     if (is_new) continue;
     const auto [first, second] = std::minmax<std::string_view>({known->second, text});
-    return fmt::format(R"(column "{}": "{}" and "{}" count as two values, but differ only in case, in accents or how )"
+    return fmt::format(R"(column "{}": "{}" and "{}" count as two {}, but differ only in case, in accents or how )"
                        "these are stored, or in a full stop; if they mean the same, spell them alike",
-                       config::shown_text(column), config::shown_text(first), config::shown_text(second));
+                       config::shown_text(column), config::shown_text(first), config::shown_text(second), counted);
   }
   return {};
 }
@@ -395,9 +396,10 @@ void warn_of_doubts(const std::string& file, const std::vector<std::string>& hea
                     const Matrix& fields, const CsvRows& rows) {
   constexpr std::size_t kMaxShown = 20;
   const std::string amounts = doubt_of_amounts_as_classes(header[columns.label], rows.classes.index.names());
-  std::vector<std::string> doubts{doubt_of_spellings(header[columns.label], rows.classes.index.names()),
-                                  amounts.empty() ? doubt_of_single_rows(header[columns.label], rows.classes) : amounts,
-                                  doubt_of_unknown_class(header[columns.label], rows.classes.index.names())};
+  std::vector<std::string> doubts{
+      doubt_of_spellings(header[columns.label], rows.classes.index.names(), "values of the label"),
+      amounts.empty() ? doubt_of_single_rows(header[columns.label], rows.classes) : amounts,
+      doubt_of_unknown_class(header[columns.label], rows.classes.index.names())};
   const std::vector<Leak> leaks = find_leaks(columns, fields, rows);
   if (!tells_whole_label(leaks)) doubts.push_back(doubt_of_spread_label(header, columns, fields, rows));
   for (const Leak& leak : leaks) doubts.push_back(doubt_of_leak(leak, header[leak.column], header[columns.label]));

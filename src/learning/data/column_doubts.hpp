@@ -43,8 +43,10 @@ struct Leak {
                                                               const CsvColumns& columns, const Matrix& fields,
                                                               const CsvRows& rows);
 
-/// Empty unless two of the texts have the same config::spelling_key().
-[[nodiscard]] std::string doubt_of_spellings(const std::string& column, const std::vector<std::string>& texts);
+/// Empty unless two of the texts have the same config::spelling_key(). \param counted what the texts count as.
+/// A result keeps the texts unless they count as plain values (core/quoted_cells.hpp).
+[[nodiscard]] std::string doubt_of_spellings(const std::string& column, const std::vector<std::string>& texts,
+                                             std::string_view counted = "values");
 
 /// Empty unless a few classes have one row each, as notes and sums below a table do.
 [[nodiscard]] std::string doubt_of_single_rows(const std::string& label, const LabelPart& classes);

@@ -89,7 +89,7 @@ Partition ColumnPlacement::do_place(Dataset& data, const PlacementRequest& reque
       throw UserError(fmt::format("column: \"{}\" is empty in training row {} of {}", options_.column,
                                   data.source_rows[row] + 1, data.name));
   const HolderClasses classes = classes_of(data, request);
-  if (const std::string doubt = doubt_of_spellings(options_.column, classes.names); !doubt.empty())
+  if (const std::string doubt = doubt_of_spellings(options_.column, classes.names, "holders"); !doubt.empty())
     warn_of_input(data.name, doubt);
   const auto holders = holders_of(classes.names.size(), request, options_.column);
   std::vector<std::uint32_t> order(data.train_count), counts(request.miners);

@@ -270,11 +270,16 @@ void Findings::write_parts(config::JsonWriter& json) const {
     object.set("rows", std::move(rows));
     if (part.has_commands) object.set("has_commands", true);
   }
-  const std::string text = result_text(title_, parts_, Verbosity::brief, kStandardWidth);
-  config::Value result = config::Value::make_object({{"title", title_}, {"parts", std::move(parts)}, {"text", text}});
-  if (std::ranges::any_of(parts_, [](const ResultPart& part) { return !part.python_call.empty(); }))
-    result.set("python_text", result_text(title_, with_python_calls(parts_), Verbosity::brief, kStandardWidth));
+  config::Value result = config::Value::make_object({{"title", title_}, {"parts", std::move(parts)}});
+  add_result_texts(result, parts_);
   json.value(result);
+}
+
+void add_result_texts(config::Value& result, const std::vector<ResultPart>& parts) {
+  const std::string title = result.find("title")->string();
+  result.set("text", result_text(title, parts, Verbosity::brief, kStandardWidth));
+  if (std::ranges::any_of(parts, [](const ResultPart& part) { return !part.python_call.empty(); }))
+    result.set("python_text", result_text(title, with_python_calls(parts), Verbosity::brief, kStandardWidth));
 }
 
 std::vector<ResultPart> with_python_calls(std::vector<ResultPart> parts) {

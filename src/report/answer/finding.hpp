@@ -168,6 +168,9 @@ struct ResultPart {
 /// Replaces each command by its call in Python.
 [[nodiscard]] std::vector<ResultPart> with_python_calls(std::vector<ResultPart> parts);
 
+/// Sets the members "text" and "python_text" of the object that Findings::write_parts() writes.
+void add_result_texts(config::Value& result, const std::vector<ResultPart>& parts);
+
 /// Reads the member "parts" of the object that Findings::write_parts() wrote in this release.
 [[nodiscard]] std::vector<ResultPart> read_result_parts(const config::Value& parts);
 

@@ -83,6 +83,17 @@ class FolderPage {
     }
   }
 
+  // A page that cannot be drawn again keeps its scripts, but its data must be fit to share too.
+  void clean_kept_page() const {
+    std::string page = has("report.html") ? report::text_of(path()) : "";
+    const std::string stored = data_of_page(page);
+    if (stored.empty()) return;
+    const std::string data = shareable(stored);
+    if (data == stored) return;
+    page.replace(page.find(stored), stored.size(), data);
+    write_page([&](std::ostream& out) { out << page; });
+  }
+
   [[nodiscard]] FileTexts files_from_journal() const {
     const std::vector<std::filesystem::path> parts = part_folders(folder_);
     const std::filesystem::path defined_in = parts.empty() ? folder_ : parts.front();
@@ -226,8 +237,16 @@ class FolderPage {
     return kind == FolderKind::scale ? PageKind::scale : PageKind::sweep;
   }
 
-  void draw(PageKind kind, const std::string& data) const {
-    write_page([&](std::ostream& out) { assemble_page(out, kind, without_markup(data)); });
+  [[nodiscard]] std::string shareable(const std::string& stored_data) const {
+    PagePaths paths;
+    paths.add_configs_in(folder_);
+    if (has("manifest.json")) paths.add_command(read_manifest(folder_ / "manifest.json").command_line);
+    return shareable_data(stored_data, PageSource::stored, std::move(paths));
+  }
+
+  void draw(PageKind kind, const std::string& stored_data) const {
+    const std::string data = shareable(stored_data);
+    write_page([&](std::ostream& out) { assemble_page(out, kind, data); });
   }
 
   // Parts are joined again until the sweep has all its results and tables.
@@ -261,7 +280,7 @@ class FolderPage {
       draw(kind, with_stored_answer(data_of_page(page), stored, folder_, manifest));
     } catch (const UserError& error) {
       if (stored.empty()) throw;
-      notify_(fmt::format("{}: stays as it is, because it cannot be drawn again: {}", path().string(),
+      notify_(fmt::format("{}: keeps its old form, because it cannot be drawn again: {}", path().string(),
                           error.lines().front()));
     }
     return true;
@@ -306,7 +325,9 @@ std::filesystem::path write_stored_page(const StoredPageOptions& options) {
     const FolderPage page{options.folders.front(), notify};
     const config::FileStamp before = config::FileStamp::of(page.path());
     page.write();
-    if (options.runs_scripts && config::FileStamp::of(page.path()) == before)
+    const bool is_kept = config::FileStamp::of(page.path()) == before;
+    if (is_kept) page.clean_kept_page();
+    if (options.runs_scripts && is_kept)
       notify(
           fmt::format("warning: {}: cannot be drawn again, so --figures runs the scripts that are stored in it, and "
                       "for root without a sandbox; repeat the study if somebody else has made it",

@@ -97,7 +97,7 @@ function addDifferences(shown) {
     byId('differences-tables').append(table({label: 'Differences of configurations', rows, columns: [{head: 'Setting', cell: (row) => row.pointer},
       ...shown.map((run) => ({head: run.name, cell: (row) => valueIn(row)(run) || '(absent)'}))]}));
   }
-  byId('differences-tables').append(table({caption: 'The runs', rows: shown, columns: [{head: 'Run', cell: (run) => element('a', {href: run.link}, run.name)},
+  byId('differences-tables').append(table({caption: 'The runs', rows: shown, columns: [{head: 'Run', cell: (run) => (run.link ? element('a', {href: run.link}, run.name) : run.name)},
     {head: 'Folder', cell: (run) => run.directory}, {head: 'Digest', wide: true, cell: (run) => element('code', {}, run.digest)}]}));
 }
 

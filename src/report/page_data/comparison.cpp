@@ -100,6 +100,15 @@ void write_rounds(PageMembers& members, const StoredRun& run, std::size_t most) 
   });
 }
 
+// Empty if the link would leave the page's folder, or name a folder that the page does not show.
+std::string link_to_run(const std::filesystem::path& run, const std::filesystem::path& page) {
+  const auto report = run / "report.html";
+  const auto link = full_path(report).lexically_relative(full_path(page).parent_path());
+  const bool is_beside_page = std::distance(link.begin(), link.end()) <= 2;
+  const bool is_shown = !reveals_folders(report.string()) && report.lexically_normal().string().ends_with(link.string());
+  return !link.string().starts_with("../") && (is_beside_page || is_shown) ? link.string() : "";
+}
+
 std::set<std::string> figure_paths(const std::vector<StoredRun>& runs) {
   std::set<std::string> paths;
   for (const protocol::Metric& metric : protocol::round_metrics())
@@ -133,14 +142,16 @@ std::vector<std::string> names_of(const std::vector<StoredRun>& runs) {
 void render_comparison(std::ostream& out, const std::vector<StoredRun>& runs, const std::filesystem::path& page,
                        const Manifest& manifest) {
   const std::vector<std::string> names = names_of(runs);
-  const auto folder = full_path(page).parent_path();
+  std::vector<std::string> folders;
+  for (const StoredRun& run : runs) folders.push_back(run.directory.string());
+  PagePaths paths;
+  paths.add_compared(folders);
   write_whole_page(out, PageKind::comparison, manifest, [&](config::JsonTextWriter& json, PageMembers& members) {
     write_page_findings(json, findings_of(runs, names));
     members.objects("runs", indices_below(runs.size()), [&](std::size_t i) {
-      const auto report = full_path(runs[i].directory / "report.html");
       members.text("name", names[i]);
       members.text("directory", runs[i].directory.string());
-      members.text("link", report.lexically_relative(folder).string());
+      members.text("link", link_to_run(runs[i].directory, page));
       members.text("description", runs[i].result.summary.description);
       members.text("digest", runs[i].result.summary.digest);
       members.flag("interrupted", runs[i].result.summary.interrupted);
@@ -159,7 +170,7 @@ void render_comparison(std::ostream& out, const std::vector<StoredRun>& runs, co
       members.text("pointer", differences[i].pointer);
       members.texts("values", differences[i].values);
     });
-  });
+  }, paths);
 }
 
 bool may_become_page(const std::filesystem::path& file) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/page_data/design_page.hpp"
 
+#include "stakemine/config/json.hpp"
 #include "stakemine/report/metrics.hpp"
 
 #include "core/text_stream.hpp"
@@ -76,7 +77,7 @@ void write_trade_off(config::JsonWriter& json, const DesignStudy& designs) {
 
 void render_sizing_page(std::ostream& out, const DesignStudy& designs, const Manifest& manifest) {
   const study::SweepConfig& definition = designs.sweep->sweep_config();
-  write_whole_page(out, PageKind::sizing, manifest, [&](config::JsonTextWriter& json, PageMembers& members) {
+  const auto write_data = [&](config::JsonTextWriter& json, PageMembers& members) {
     members.text("title", definition.description_text);
     write_page_findings(json, findings_of(designs));
     members.text("outcome", study::name_of(designs.result.outcome));
@@ -89,7 +90,10 @@ void render_sizing_page(std::ostream& out, const DesignStudy& designs, const Man
     config::JsonTextWriter file_json{file, config::Layout::indented};
     study::write_sweep_config(definition, file_json);
     write_page_config(json, file.str());
-  });
+  };
+  PagePaths of_base;
+  of_base.add_config(config::to_json(designs.sweep->base_document()));
+  write_whole_page(out, PageKind::sizing, manifest, write_data, of_base);
 }
 
 }  // namespace stakemine::report

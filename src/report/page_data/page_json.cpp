@@ -96,7 +96,8 @@ void write_page_origin(config::JsonWriter& json, const Manifest& manifest) {
 }
 
 void write_whole_page(std::ostream& out, PageKind kind, const Manifest& manifest,
-                      const std::function<void(config::JsonTextWriter&, PageMembers&)>& write) {
+                      const std::function<void(config::JsonTextWriter&, PageMembers&)>& write, PagePaths paths,
+                      PageSource source) {
   TextStream text;
   config::JsonTextWriter json{text, config::Layout::compact};
   PageMembers members{json};
@@ -104,7 +105,8 @@ void write_whole_page(std::ostream& out, PageKind kind, const Manifest& manifest
   write(json, members);
   write_page_origin(json, manifest);
   json.end_object();
-  assemble_page(out, kind, without_markup(std::move(text).str()));
+  paths.add_command(manifest.command_line);
+  assemble_page(out, kind, shareable_data(std::move(text).str(), source, std::move(paths)));
 }
 
 }  // namespace stakemine::report

@@ -8,6 +8,7 @@
 #include "stakemine/report/manifest.hpp"
 
 #include "report/page_data/page_parts.hpp"
+#include "report/page_data/shared_page.hpp"
 
 #include <concepts>
 #include <functional>
@@ -70,8 +71,10 @@ class PageMembers : public JsonMembers {
 }
 
 /// Writes a page whose data are the members that `write` gives, and their origin.
+/// \param paths those that neither the command nor the config on the page names.
 void write_whole_page(std::ostream& out, PageKind kind, const Manifest& manifest,
-                      const std::function<void(config::JsonTextWriter&, PageMembers&)>& write);
+                      const std::function<void(config::JsonTextWriter&, PageMembers&)>& write, PagePaths paths = {},
+                      PageSource source = PageSource::computed);
 
 /// Writes the timeline of one round, for the page and for timeline.json. A time at which nothing happened has no key.
 void write_timeline(config::JsonWriter& json, const experiment::Timeline& timeline);

@@ -10,7 +10,7 @@ namespace stakemine::report {
 /// src/report/page/pages.json lists the files of each page under these names.
 enum class PageKind { run, scale, scales, sweep, comparison, stress, incentives, whatif, hub, plan, sizing };
 
-/// Writes one self-contained page. \param data one JSON document without '<' (page_json.hpp).
+/// Writes one self-contained page. \param data the result of shareable_data() (shared_page.hpp).
 void assemble_page(std::ostream& out, PageKind kind, std::string_view data);
 
 }  // namespace stakemine::report

@@ -189,7 +189,7 @@ void render_scale_comparison(std::ostream& out, const std::vector<std::string>& 
     names.push_back((full_path(folder) / "").parent_path().filename().string());
   }
   if (std::set(names.begin(), names.end()).size() < names.size()) names = folders;
-  write_whole_page(out, PageKind::scales, manifest, [&](config::JsonTextWriter& json, PageMembers& members) {
+  const auto write_data = [&](config::JsonTextWriter& json, PageMembers& members) {
     write_page_findings(json, findings_of_curves(studies, names, folders));
     members.objects("charts", curve_columns(folders), [&](const std::string& column) {
       members.text("measure", column);
@@ -197,7 +197,10 @@ void render_scale_comparison(std::ostream& out, const std::vector<std::string>& 
       members.objects("series", indices_below(studies.size()),
                       [&](std::size_t i) { write_curve(members, names[i], studies[i][column]); });
     });
-  });
+  };
+  PagePaths paths;
+  paths.add_compared(folders);
+  write_whole_page(out, PageKind::scales, manifest, write_data, paths);
 }
 
 std::vector<std::vector<std::string>> curve_differences(const std::filesystem::path& left,

@@ -41,11 +41,14 @@ void render_stored_stress_page(std::ostream& out, const fs::path& directory) {
                    [&](config::JsonTextWriter& json, PageMembers& members) {
                      for (const auto& [key, value] : summary.object()) members.value(key, value);
                      write_page_config(json, text_of(directory / "config.json"));
-                   });
+                   },
+                   {}, PageSource::stored);
 }
 
 void render_stress_comparison(std::ostream& out, const std::vector<std::string>& folders, const Manifest& manifest) {
   const std::vector<StoredStress> tests(folders.begin(), folders.end());
+  PagePaths paths;
+  paths.add_compared(folders);
   write_whole_page(out, PageKind::stress, manifest, [&](config::JsonTextWriter& json, PageMembers& members) {
     write_page_findings(json, findings_of(std::span{tests}));
     members.text("title", "A comparison of stress tests");
@@ -58,7 +61,7 @@ void render_stress_comparison(std::ostream& out, const std::vector<std::string>&
     for (const std::string& folder : folders)
       configs += folder + ":\n" + text_of(fs::path{folder} / "config.json") + "\n";
     write_page_config(json, configs);
-  });
+  }, paths);
 }
 
 }  // namespace stakemine::report

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "stakemine/config/json.hpp"
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/report/answer.hpp"
 #include "stakemine/report/sweep_report.hpp"
@@ -199,6 +200,8 @@ void render_sweep_page(std::ostream& out, const SweepReport& report, const Manif
   const Sweep& sweep = *report.sweep;
   const StudyResult& result = report.result;
   const Shown shown = choose(sweep, std::max<std::size_t>(1, kMostFigures / result.measures.size()));
+  PagePaths of_base;
+  of_base.add_config(config::to_json(sweep.base_document()));
   write_whole_page(out, PageKind::sweep, manifest, [&](config::JsonTextWriter& json, PageMembers& members) {
     members.text("title", sweep.sweep_config().description_text);
     write_page_findings(json, findings_of(report));
@@ -227,7 +230,7 @@ void render_sweep_page(std::ostream& out, const SweepReport& report, const Manif
     JsonTextWriter config_json{config, config::Layout::indented};
     study::write_sweep_config(sweep.sweep_config(), config_json);
     write_page_config(json, config.str());
-  });
+  }, of_base);
 }
 
 }  // namespace stakemine::report

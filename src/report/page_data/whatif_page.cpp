@@ -110,6 +110,10 @@ std::string WhatIf::text() const {
 
 void WhatIf::write_page(std::ostream& out, const Manifest& manifest) const {
   constexpr std::size_t kMostBytesOfConfig = 64'000;
+  PagePaths paths;
+  paths.add_config(config::to_json(question_.config));
+  for (const WhatIfControl& control : question_.controls)
+    paths.add_config(config::to_json(config::Value::make_object({{control.pointer, control.values}})));
   write_whole_page(out, PageKind::whatif, manifest, [&](config::JsonTextWriter& json, PageMembers& members) {
     const config::Value* const description = question_.config.find("description");
     const bool is_described = description != nullptr && description->is_string() && !description->string().empty();
@@ -130,7 +134,7 @@ void WhatIf::write_page(std::ostream& out, const Manifest& manifest) const {
       write_key_figures(json, seeds);
       members.column("times", seeds, [](const TargetAnswer& seed) { return seed.time_to_target_s; });
     });
-  });
+  }, paths);
 }
 
 }  // namespace stakemine::report
