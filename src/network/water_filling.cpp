@@ -326,6 +326,14 @@ void WaterFilling::move(std::uint32_t index, std::uint32_t boundary) {
   ++moves_;
 }
 
+std::optional<double> WaterFilling::only_sharing_mark() const {
+  if (bounded_ > 0 || sharing_ == 0) return std::nullopt;
+  const double lowest = slots_[by_rank_[active_.next(0)]].mark;
+  const double highest = slots_[by_rank_[active_.previous(slots_.size())]].mark;
+  if (lowest != highest) return std::nullopt;
+  return lowest;
+}
+
 // Only one of the two loops moves slots: moving slots to the upper side raises λ, but not above their marks, and vice
 // versa.
 void WaterFilling::move_boundary() {
@@ -333,6 +341,11 @@ void WaterFilling::move_boundary() {
   level_ = level();
   // Nothing moves if all slots are on one side, and λ is beyond all marks.
   if (level_ == kNever || (bounded_ == 0 && level_ < least_mark())) return;
+  if (const std::optional<double> mark = only_sharing_mark()) {
+    level_ = std::min(level_, *mark);
+    boundary_ = 0;
+    return;
+  }
   bool has_raised = false;
   for (std::size_t rank = active_.previous(boundary_); rank != BitIndex::kNone; rank = active_.previous(boundary_)) {
     const std::uint32_t slot = by_rank_[rank];

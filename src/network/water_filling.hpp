@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <limits>
 #include <memory>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -24,7 +25,8 @@ namespace stakemine::network {
 /// Slots are ranked by mark. A boundary rank separates the two sides and follows λ, one active slot at a time. A slot
 /// below the boundary ends at a known time, and a slot above it at a known value of V = ∫λ dt. Each side has a queue,
 /// and a slot needs a new entry only when it changes sides. The two sums and V are double-doubles and do not accumulate
-/// errors. An event costs O(log n), and as much for each slot that it moves.
+/// errors. An event costs O(log n), and as much for each slot that it moves. If all active slots share and have the same
+/// mark, none moves: λ is limited to that mark instead, which gives them the same rates.
 ///
 /// Two cases would be slow or inaccurate. If many marks are close to λ, an event may move O(n) slots. If λ has dropped
 /// by orders of magnitude, V is too large compared with its increments. When there are more than four moves per event,
@@ -143,6 +145,8 @@ class WaterFilling {
                                         std::span<KeyedIndex> needs, std::span<double> weights) const;
   [[nodiscard]] std::size_t finish_in_order(std::span<KeyedIndex> by_need, std::span<const double> weights);
   void settle();
+  /// Returns the mark of the active slots, if they all share and have the same one.
+  [[nodiscard]] std::optional<double> only_sharing_mark() const;
   void move_boundary();
   void move(std::uint32_t slot, std::uint32_t boundary);
   [[nodiscard]] double level() const;

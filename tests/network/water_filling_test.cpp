@@ -43,6 +43,24 @@ TEST(WaterFilling, EqualsTheOracleWhenTheLevelPassesMostMarks) {
   EXPECT_LT(largest_difference(finish.time, reference::finish_times(tasks_of(flows), {flows.capacity})), 1e-12);
 }
 
+TEST(WaterFilling, EqualMarksAroundTheLevelNeedNoTree) {
+  StarFlows flows = flows_around_the_level(600, 1);
+  flows.bound.assign(flows.bound.size(), 1e3);
+  const StarFinish finish = solve(flows);
+  EXPECT_FALSE(finish.was_kinetic);
+  EXPECT_LT(largest_difference(finish.time, reference::finish_times(tasks_of(flows), {flows.capacity})), 1e-12);
+}
+
+TEST(WaterFilling, EqualsTheOracleWhenOtherMarksJoinEqualOnes) {
+  StarFlows flows = flows_around_the_level(600, 2);
+  for (std::size_t flow = 0; flow < flows.bound.size(); ++flow) flows.bound[flow] = 1e3;
+  for (std::size_t flow = 0; flow < flows.bound.size(); flow += 150) {
+    flows.bound[flow] = flow % 300 == 0 ? 4e3 : 250;
+    flows.work[flow] = 1e3;
+  }
+  EXPECT_LT(largest_difference(solve(flows).time, reference::finish_times(tasks_of(flows), {flows.capacity})), 1e-12);
+}
+
 TEST(WaterFilling, EqualsTheOracleWhenTheLevelJumps) {
   const StarFlows flows = flows_with_spikes(300, 2);
   const StarFinish finish = solve(flows);
