@@ -17,6 +17,8 @@ void ChunkSizer::begin_request(Scheduler* scheduler, VirtualTime now) {
   scheduler_ = scheduler;
   parked_.clear();
   has_joined_.assign(workers_.size(), false);
+  waits_to_join_.assign(workers_.size(), false);
+  join_waits_ = {};
   last_result_ = now;
   if (scheduler == nullptr) return;
   is_counted_.assign(workers_.size(), false);
@@ -41,6 +43,7 @@ std::uint64_t ChunkSizer::size_for(WorkerIndex index, WorkQueue& queue, std::uin
   const std::uint64_t cores = cores_of(index);
   const std::uint64_t fixed_size = rules_.chunk * cores;
   if (scheduler_ == nullptr) return fixed_size;
+  waits_to_join_[index] = false;
   const std::uint64_t waiting = queue.shards_to_cut(worker.place);
   // If no shards wait to be cut, the worker gets a whole copy of another chunk. The queue then ignores the size.
   if (waiting == 0) return fixed_size;
@@ -57,10 +60,10 @@ std::uint64_t ChunkSizer::size_for(WorkerIndex index, WorkQueue& queue, std::uin
 }
 
 // A parked worker joins in when the others have delivered nothing for as long as its own smallest chunk would take.
-VirtualTime ChunkSizer::idles_until(WorkerIndex index) const {
+bool ChunkSizer::await_join(WorkerIndex index) {
   const Worker& worker = workers_[index];
   // Only an idle worker joins in, and only once. Without heartbeats it need not, as the deadline stops slow miners.
-  if (!parts_.setup.protocol.has_heartbeats() || worker.open > 0 || has_joined_[index]) return kNever;
+  if (!parts_.setup.protocol.has_heartbeats() || worker.open > 0 || has_joined_[index]) return false;
   // Estimate the round trip of a chunk with one shard for each core.
   const Population& population = parts_.population;
   const ShardRange shards{0, std::min(cores_of(index), parts_.workload.shards())};
@@ -68,7 +71,27 @@ VirtualTime ChunkSizer::idles_until(WorkerIndex index) const {
                                     static_cast<double>(parts_.workload.update_message_bytes())};
   const double trip_s = parts_.usual_compute_s(worker.miner, shards) + 2 * population.latency_s[worker.miner] +
                         population.transmission_s(worker.miner, bytes);
-  return later(last_result_, duration_from_seconds(trip_s));
+  const Duration wait = duration_from_seconds(trip_s);
+  if (later(last_result_, wait) == kNever) return false;
+  waits_to_join_[index] = true;
+  join_waits_.emplace(wait, index);
+  return true;
+}
+
+VirtualTime ChunkSizer::next_join() const {
+  if (join_waits_.empty()) return kNever;
+  return later(last_result_, join_waits_.top().first);
+}
+
+std::optional<WorkerIndex> ChunkSizer::take_joining(VirtualTime now) {
+  while (next_join() <= now) {
+    const WorkerIndex index = join_waits_.top().second;
+    join_waits_.pop();
+    if (!waits_to_join_[index]) continue;
+    waits_to_join_[index] = false;
+    return index;
+  }
+  return std::nullopt;
 }
 
 void ChunkSizer::note_responsive(WorkerIndex index, VirtualTime now) {

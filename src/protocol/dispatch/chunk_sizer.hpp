@@ -11,6 +11,10 @@
 #include "protocol/run_parts.hpp"
 
 #include <cstdint>
+#include <functional>
+#include <optional>
+#include <queue>
+#include <utility>
 #include <vector>
 
 namespace stakemine::protocol {
@@ -40,8 +44,13 @@ class ChunkSizer {
   /// Raises the miner's limit after a result. \param took is the time from sending the chunk to that result.
   void grow(WorkerIndex index, std::uint64_t shards, Duration took);
 
-  /// Returns when a parked worker should join in, unless another result arrives first. Returns kNever if it should not.
-  [[nodiscard]] VirtualTime idles_until(WorkerIndex index) const;
+  /// Lets a parked worker wait for its time to join in. Returns false if it should not join in.
+  [[nodiscard]] bool await_join(WorkerIndex index);
+  /// Returns when the next worker should join in, unless another result arrives first; kNever if none waits. Each
+  /// result delays all of them equally, so one timer serves them all.
+  [[nodiscard]] VirtualTime next_join() const;
+  /// Ends the wait of a worker whose time has come, if there is one.
+  [[nodiscard]] std::optional<WorkerIndex> take_joining(VirtualTime now);
   /// From now on, the worker's usual chunk has at least one shard for each core. A user's policy may still give it
   /// none.
   void let_join(WorkerIndex index) { has_joined_[index] = true; }
@@ -56,6 +65,9 @@ class ChunkSizer {
   [[noreturn]] void refuse_unsent(std::uint64_t shards) const;
 
  private:
+  /// How long a worker waits after the last result, and its index.
+  using JoinWait = std::pair<Duration, WorkerIndex>;
+
   /// The number of cores that compute one chunk of the worker.
   [[nodiscard]] std::uint64_t cores_of(WorkerIndex index) const;
   /// Returns the limit for all chunks of the round, which lets a checker repeat each of them.
@@ -70,7 +82,10 @@ class ChunkSizer {
   std::vector<bool> is_counted_;     // [workers] whether the scheduler counts it as present
   std::vector<WorkerIndex> parked_;  // Some of them may have got work since.
   std::vector<bool> has_joined_;     // [workers] see let_join()
-  VirtualTime last_result_{};        // of the workers that did not have to join in
+  std::vector<bool> waits_to_join_;  // [workers]
+  // The shortest wait is on top. Some of the workers may have got work since.
+  std::priority_queue<JoinWait, std::vector<JoinWait>, std::greater<>> join_waits_;
+  VirtualTime last_result_{};  // of the workers that did not have to join in
 };
 
 }  // namespace stakemine::protocol

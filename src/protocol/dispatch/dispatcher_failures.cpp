@@ -8,9 +8,7 @@
 namespace stakemine::protocol {
 
 void Dispatcher::on_timer(WorkerIndex index) {
-  if (workers_[index].open == 0) {
-    check_parked(index);
-  } else if (parts_.setup.protocol.has_heartbeats() && has_leader()) {
+  if (parts_.setup.protocol.has_heartbeats() && has_leader()) {
     check_silence(index);
   } else {
     on_deadline(index);
