@@ -211,7 +211,7 @@ void AsynchronousCoordinator::dispatch(MinerIndex miner, engine::Context& contex
 
 void AsynchronousCoordinator::hand_out_copies(engine::Context& context) {
   while (work_->owed().needs_draws())
-    for (const MinerIndex miner : work_->draw_checkers(turns_->planned_miners(), context.now()))
+    for (const MinerIndex miner : work_->draw_checkers(*turns_, context.now()))
       send_assignment(miner, context);
 }
 

@@ -33,8 +33,11 @@ InFlightWork::InFlightWork(RunParts& parts, RoundState& round)
       miners_(parts.population.size()),
       pending_(parts),
       owed_(parts, round),
+      responsive_(owed_.has_copies() ? miners_.size() : 0),
       steps_(parts),
-      affordable_(parts.differential_privacy ? parts.differential_privacy->affordable_releases() : 0) {}
+      affordable_(parts.differential_privacy ? parts.differential_privacy->affordable_releases() : 0) {
+  for (MinerIndex miner = 0; miner < miners_.size(); ++miner) update_responsive(miner);
+}
 
 VirtualTime InFlightWork::end_of_time_limit(MinerIndex miner, VirtualTime now, Duration deadline) const {
   const VirtualTime plain_end = later(now, deadline);
@@ -83,9 +86,15 @@ bool InFlightWork::may_check(MinerIndex miner, VirtualTime now) const {
   return miners_[miner].timeouts == 0 && parts_.presence.may_work(miner, now) && can_afford(miner);
 }
 
-std::vector<MinerIndex> InFlightWork::draw_checkers(std::span<const MinerIndex> planned, VirtualTime now) {
-  const auto is_able = [&](MinerIndex miner) { return may_check(miner, now); };
-  return owed_.draw_checkers({.working = planned, .may_check = is_able});
+void InFlightWork::update_responsive(MinerIndex miner) {
+  if (owed_.has_copies()) responsive_.set(miner, miners_[miner].timeouts == 0 ? 1 : 0);
+}
+
+std::vector<MinerIndex> InFlightWork::draw_checkers(const WorkTurns& turns, VirtualTime now) {
+  return owed_.draw_checkers({.working = turns.planned_miners(),
+                              .is_working = [&](MinerIndex miner) { return turns.is_planned(miner); },
+                              .responsive = responsive_,
+                              .may_check = [&](MinerIndex miner) { return may_check(miner, now); }});
 }
 
 void InFlightWork::send(MinerIndex miner, const Assignment& assignment) {
@@ -151,6 +160,7 @@ WorkOutcome InFlightWork::take(MinerIndex miner, VirtualTime now) {
   if (parts_.presence.is_admitted(miner)) {
     consecutive_timeouts_ = 0;
     own.timeouts = own.unexplained_timeouts = own.doublings = 0;
+    update_responsive(miner);
     if (round_.finished - own.assignment.finished_rounds > config_.max_staleness.value_or(UINT64_MAX))
       outcome = WorkOutcome::late;
   } else {
@@ -236,6 +246,7 @@ std::string InFlightWork::time_out(MinerIndex miner, VirtualTime now) {
   // An outage counts once, at its end, so that a run also ends if its miners are never up for long enough.
   const bool is_explained = back > sent && back != kNever && !has_returned;
   if (own.timeouts < kMostCounted) ++own.timeouts;
+  update_responsive(miner);
   if (!is_explained && own.unexplained_timeouts < kMostCounted) ++own.unexplained_timeouts;
   if (++consecutive_timeouts_ < kMaxTimeouts * busy_ || own.timeouts < kMaxTimeouts) return {};
   // If a bound or a return has kept the retries short, their number does not show that all outages are over.
@@ -315,8 +326,10 @@ void InFlightWork::serialize(Archive& archive) {
   if (!archive.reads()) return;
   weighed_ = arrived_.size();
   finishing_.clear();
-  for (MinerIndex miner = 0; miner < miners_.size(); ++miner)
+  for (MinerIndex miner = 0; miner < miners_.size(); ++miner) {
     if (of(miner).departs != kNever) finishing_.emplace(of(miner).departs, miner);
+    update_responsive(miner);
+  }
 }
 
 void InFlightWork::fill(RoundState& round, const BlockRunner& runner) {

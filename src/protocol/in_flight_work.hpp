@@ -8,6 +8,7 @@
 
 #include "protocol/asynchronous/owed_work.hpp"
 #include "protocol/asynchronous/step_matching.hpp"
+#include "protocol/asynchronous/work_turns.hpp"
 
 #include <cstdint>
 #include <map>
@@ -70,8 +71,8 @@ class InFlightWork {
   /// Gives an idle miner shards that it must repeat for another one, if there are any. send() must follow.
   [[nodiscard]] std::optional<ShardRange> take_owed_work(MinerIndex miner);
   [[nodiscard]] const OwedWork& owed() const { return owed_; }
-  /// As OwedWork::draw_checkers(). \param planned the miners of the current plan.
-  [[nodiscard]] std::vector<MinerIndex> draw_checkers(std::span<const MinerIndex> planned, VirtualTime now);
+  /// As OwedWork::draw_checkers(). \param turns has the miners of the current plan.
+  [[nodiscard]] std::vector<MinerIndex> draw_checkers(const WorkTurns& turns, VirtualTime now);
   /// Takes back the copies of an idle miner that may not check. Call it whenever the miner could get work, so that no
   /// copy waits for a miner that is gone.
   void release_stranded_copies(MinerIndex miner, VirtualTime now) {
@@ -156,6 +157,8 @@ class InFlightWork {
   [[nodiscard]] VirtualTime first_return(MinerIndex miner, VirtualTime sent) const;
   /// Whether the miner may be given copies: it may work, and has not missed its latest deadline.
   [[nodiscard]] bool may_check(MinerIndex miner, VirtualTime now) const;
+  /// Call it whenever the miner's count of timeouts has changed.
+  void update_responsive(MinerIndex miner);
   /// Whether no update can come from the miner any more, not even one that is on its way.
   [[nodiscard]] bool is_gone(MinerIndex miner, VirtualTime now) const;
   [[nodiscard]] bool all_are_gone(VirtualTime now);
@@ -182,6 +185,7 @@ class InFlightWork {
   std::set<std::pair<VirtualTime, MinerIndex>> finishing_;  // by Assignment::departs; empty without a grace
   PendingUpdates pending_;
   OwedWork owed_;
+  WeightTree responsive_;  // see CheckerPool; empty without copies
   StepMatching steps_;
   std::vector<Gathered> gathered_;            // empty without copies
   std::size_t weighed_ = 0;                   // so many of those that have arrived

@@ -71,6 +71,11 @@ def shared_sites(miners: int) -> Config:
     return {"network": {"type": "graph", "nodes": nodes, "links": links}}
 
 
+def skewed_stakes(miners: int) -> Config:
+    """`guided` leaves most of these miners idle."""
+    return {"miners": [group("miners", miners, stake={"type": "pareto", "minimum": 1, "alpha": 1.5})]}
+
+
 def four_cores(miners: int) -> Config:
     return {"miners": [group("miners", miners, cores=4)]}
 
@@ -150,6 +155,12 @@ LINEAR: dict[str, list[Change]] = {
     "async-buffer-100": [shards, BUFFER_100],
     "async-buffer-tenth": [shards, BUFFER_TENTH],
     "async-churn": [shards, BUFFER_100, churn("crash")],
+    "async-majority-outage": [
+        shards,
+        BUFFER_TENTH,
+        protocol(verification="majority", deadline="10 s", reassign=3),
+        {"faults": {"hub_outage": [{"from": 2, "until": 30}]}},
+    ],
     "async-uplinks": [shards, BUFFER_TENTH, UPLINKS],
     "async-leave-kept": [shards, BUFFER_100, churn("leave"), KEPT_PLANS],
     "async-reputation-kept": [shards, BUFFER_100, attackers("free_rider"), AUDITED, KEPT_PLANS],
@@ -169,6 +180,11 @@ LINEAR: dict[str, list[Change]] = {
     "dispatch-majority": [shards, DISPATCH, protocol(verification="majority")],
     "dispatch-churn": [shards, DISPATCH, churn("crash")],
     "dispatch-outage": [shards, protocol(dispatch={"heartbeat": True}, deadline="1 s", reassign=4), FIRST_MINUTE_CUT],
+    "guided-heartbeats": [
+        shards,
+        skewed_stakes,
+        protocol(dispatch={"queue": "guided", "heartbeat": True, "backups": 4, "prefetch": 1}, deadline="20 s"),
+    ],
     "dispatch-uplinks": [shards, DISPATCH, UPLINKS],
     "message-time": [shards, protocol(message_time="0.1 ms")],
     "loss": [shards, LOSS],

@@ -4,7 +4,6 @@
 #include "stakemine/core/random.hpp"
 
 #include <algorithm>
-#include <iterator>
 
 namespace stakemine::protocol {
 
@@ -22,13 +21,21 @@ std::optional<MinerIndex> CheckerQueues::draw_checker(const WorkPiece& piece, co
     if (is_eligible(miner)) return miner;
   }
 
-  // Otherwise list the eligible miners that have work. If there is none, list all eligible miners.
-  std::vector<MinerIndex> candidates;
-  std::ranges::copy_if(pool.working, std::back_inserter(candidates), is_eligible);
-  if (candidates.empty()) {
-    for (MinerIndex miner = 0; miner < miners_; ++miner)
-      if (is_eligible(miner)) candidates.push_back(miner);
+  // After an outage, few miners are responsive, so sample among these.
+  const std::uint64_t responsive = pool.responsive.total();
+  const auto responsive_at = [&](std::uint64_t rank) {
+    return static_cast<MinerIndex>(pool.responsive.index_at(rank));
+  };
+  for (int attempt = 0; attempt < kQuickAttempts && responsive > 0; ++attempt) {
+    const MinerIndex miner = responsive_at(random.below(responsive));
+    if (pool.is_working(miner) && is_eligible(miner)) return miner;
   }
+
+  // Otherwise list the eligible miners. Keep only those that have work, if there are any.
+  std::vector<MinerIndex> candidates;
+  for (std::uint64_t rank = 0; rank < responsive; ++rank)
+    if (const MinerIndex miner = responsive_at(rank); is_eligible(miner)) candidates.push_back(miner);
+  if (std::ranges::any_of(candidates, pool.is_working)) std::erase_if(candidates, std::not_fn(pool.is_working));
   if (candidates.empty()) return std::nullopt;
   return candidates[random.below(candidates.size())];
 }

@@ -7,6 +7,7 @@
 #pragma once
 
 #include "protocol/asynchronous/work_piece.hpp"
+#include "protocol/checks/weight_tree.hpp"
 
 #include <functional>
 #include <map>
@@ -20,6 +21,9 @@ namespace stakemine::protocol {
 /// The miners among which a checker is drawn.
 struct CheckerPool {
   std::span<const MinerIndex> working;  ///< have work in the current plan; the others check only if none of these may
+  std::function<bool(MinerIndex)> is_working;
+  /// Has the weight 1 for each miner that has met its latest deadline, and 0 for the others, who never may check.
+  const WeightTree& responsive;
   std::function<bool(MinerIndex)> may_check;
 };
 
