@@ -42,6 +42,7 @@ struct Readings {
   bool ascends = true, are_whole = true;
   std::map<std::string, std::uint64_t, std::less<>> others;  // neither numbers nor dates, the first kMostOthers + 1
   std::map<std::string, double, std::less<>> spellings;      // of numbers, the first kMostSpellings + 1
+  std::vector<std::string> waiting;                          // not yet counted among the column's values
 
   void add(std::string_view text, std::optional<double> number) {
     ++fields;
@@ -69,9 +70,20 @@ struct Readings {
   }
 };
 
-void add_value(std::string_view text, ColumnProfile& column) {
+void count_waiting_values(Readings& readings, ColumnProfile& column) {
+  for (std::string& text : readings.waiting) {
+    if (column.has_many_values()) break;
+    if (++column.values[std::move(text)] > 1) column.has_repeated_values = true;
+  }
+  readings.waiting.clear();
+}
+
+// Counts the texts of a column in batches. In a wide table, its map would leave the cache between two rows.
+void add_value(std::string_view text, Readings& readings, ColumnProfile& column) {
+  constexpr std::size_t kBatch = 256;
   if (column.has_many_values()) return;
-  if (++column.values[std::string{text}] > 1) column.has_repeated_values = true;
+  readings.waiting.emplace_back(text);
+  if (readings.waiting.size() == kBatch) count_waiting_values(readings, column);
 }
 
 // Finds the order of day and month from the columns that hold mostly dates.
@@ -196,7 +208,7 @@ struct Profiler {
         }
         readings[places[i]].add(text, reader.parse(i, text));
         if (rows <= kRowsWithWarnings) (void)reader.number_with_unit(i);  // refuses an ambiguous decimal mark
-        add_value(text, column);
+        add_value(text, readings[places[i]], column);
       }
     });
     profile.rows += rows;
@@ -214,6 +226,7 @@ CsvProfile Profiler::finish() && {
   profile.format.date_order = order;
   for (std::size_t i = 0; i < readings.size(); ++i) {
     ColumnProfile& column = profile.columns[i];
+    count_waiting_values(readings[i], column);
     choose_kind(readings[i], profile.format, column, missing_texts);
     if (column.kind != FieldKind::date) continue;
     if (const std::string doubt = readings[i].dates.doubt_of_order(order); !is_order_sure && !doubt.empty())
