@@ -51,13 +51,15 @@ class NothingLost(unittest.TestCase):
         self.assertEqual(process.returncode, 0, printed)
         return printed
 
-    def interrupt_run(self, *words: str) -> str:
-        """Stops an endless run after it has written a new checkpoint."""
+    def interrupt_run(self, *words: str, added: Path | None = None) -> str:
+        """Stops an endless run after it has written a new checkpoint, and the user has added a file."""
         checkpoint = self.folder / "out.checkpoints/run-1.checkpoint"
         before = checkpoint.read_bytes() if checkpoint.exists() else None
         process = self.start("run", "network.json", "--rounds=1000000", "--checkpoint-every=0", "--out=out", *words)
         while process.poll() is None and (not checkpoint.exists() or checkpoint.read_bytes() == before):
             time.sleep(0.002)
+        if added:
+            added.write_text("mine")
         process.send_signal(signal.SIGINT)
         return process.communicate()[1]
 
@@ -114,6 +116,11 @@ class NothingLost(unittest.TestCase):
         copies = self.edit(self.out / "rounds.csv", self.out / "summary.json", self.out / "report.html")
         self.assert_copies(copies, self.interrupt_run("--resume"))
 
+    def test_force_keeps_a_file_that_is_added_during_the_run(self) -> None:
+        self.call("run", "network.json", "--out=out")
+        printed = self.interrupt_run("--force", added=self.out / "results.csv")
+        self.assert_copies({self.out / "results.old-1.csv": b"mine"}, printed)
+
     def test_a_study_of_an_earlier_release_keeps_its_edited_table(self) -> None:
         shutil.copytree(RELEASE / "incentives", self.out)
         (edited,) = self.edit(self.out / "pairs.csv").values()
@@ -148,6 +155,8 @@ class NothingLost(unittest.TestCase):
         mine = {self.folder / "out.checkpoints" / name for name in ("notes.rounds", "torch-0.checkpoint")}
         for file in mine:
             file.write_text("mine")
+        checkpoints = self.folder / "out.checkpoints"
+        mine.add(shutil.copy(checkpoints / "run-0.checkpoint", checkpoints / "backup-0.checkpoint"))
         self.call("run", "network.json", "--out=out", "--force")
         self.assertEqual(set(self.folder.glob("out.checkpoints/[!.]*")), mine)
 

@@ -82,13 +82,12 @@ std::string checksum_line(std::string_view text, std::string_view more) {
   return fmt::format("{:016x}\n", hash_bytes(std::as_bytes(std::span{more.data(), more.size()}), first));
 }
 
+// The first line of a checkpoint names its run, so a user's copy under another name does not count.
 bool is_saved_state(const fs::path& file) {
-  const std::string name = file.filename().string();
-  if (!name.ends_with("-0.checkpoint") && !name.ends_with("-1.checkpoint")) return false;
-  if (std::error_code ignored; !fs::is_regular_file(file, ignored)) return false;
-  std::string mark(kCheckpointMark.size(), ' ');
-  std::ifstream{file, std::ios::binary}.read(mark.data(), static_cast<std::streamsize>(mark.size()));
-  return mark == kCheckpointMark;
+  if (std::error_code ignored; file.extension() != kExtension || !fs::is_regular_file(file, ignored)) return false;
+  std::string mark, format, identity, run;
+  std::ifstream{file, std::ios::binary} >> mark >> format >> identity >> run;
+  return mark == kCheckpointMark && (file.stem() == run + "-0" || file.stem() == run + "-1");
 }
 
 // Only the main run has fixed names. The content tells the checkpoints of baselines from the files of the user.

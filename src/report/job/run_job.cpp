@@ -267,7 +267,9 @@ void RunJob::State::store(RunJobResult& job) {
   manifest.threads = job.result.summary.threads;
   manifest.finished = current_time_utc();
   directory.write(job.result, experiment::resolved_text(config), manifest);
-  if (options.start == RunStart::resume) WrittenFiles{place->target, options.notify}.copy_edited_files_of_run();
+  const WrittenFiles earlier{place->target, options.notify};
+  if (options.start == RunStart::resume) earlier.copy_edited_files_of_run();
+  if (options.start == RunStart::replace) earlier.copy_added_files_of_run();  // They were added during this run.
   job.directory = publish(*place, [this](const std::string& line) { notify(line); });
 }
 

@@ -125,9 +125,18 @@ void WrittenFiles::remove_by_force(const std::string& name) const {
 void WrittenFiles::copy_edited_files_of_run() const {
   // Without a list, every file would count as edited. That is right only if the manifest itself was edited.
   if (!path_exists(folder_ / kNameOfManifest) || (listed_.empty() && is_as_written(kNameOfManifest))) return;
+  for (const std::string& name : names(FolderKind::run)) copy_if_of_user(name);
+}
+
+void WrittenFiles::copy_added_files_of_run() const {
+  if (listed_.empty()) return;
   for (const std::string& name : names(FolderKind::run))
-    if (std::error_code ignored; fs::is_regular_file(folder_ / name, ignored) && !is_as_written(name))
-      tell_new_name(name, copy_aside(folder_ / name));
+    if (!is_listed(name) && name != kNameOfManifest && name != kNameOfPage) copy_if_of_user(name);
+}
+
+void WrittenFiles::copy_if_of_user(const std::string& name) const {
+  if (std::error_code ignored; fs::is_regular_file(folder_ / name, ignored) && !is_as_written(name))
+    tell_new_name(name, copy_aside(folder_ / name));
 }
 
 // Such a manifest lists nothing, so only the fixed names tell the files of its study.

@@ -48,9 +48,12 @@ class WrittenFiles {
   void remove_by_force(const std::string& name) const;
   /// Copies the edited files of a run aside. The originals stay, so that the folder remains a run until it is replaced.
   void copy_edited_files_of_run() const;
+  /// Does the same for --force, and so only for the files that the user has added.
+  void copy_added_files_of_run() const;
 
  private:
   [[nodiscard]] bool has_old_or_damaged_manifest() const;
+  void copy_if_of_user(const std::string& name) const;
   void tell_new_name(const std::string& name, const std::filesystem::path& kept) const;
   void add_to_pending_list(const std::vector<NamedHash>& files) const;
   void drop_needless_pending_list() const;
