@@ -18,6 +18,8 @@ CHURN = {"churn": [{"type": "exponential", "up": 20, "down": 5}]}
 AUDITS = {"verification": {"type": "audit", "probability": 0.5}}
 REGIONS = {"type": "regions", "latency": "1 ms", "regions": [{"name": "a", "count": 3}, {"name": "b", "count": 3}]}
 LEADERS = {"validators": [{"count": 4}], "consensus": {"type": "quorum", "leader": {}}}
+# This attack has a `scale` of 1 by default, and model_replacement has one of 10.
+SIGN_FLIP = HELD | {"miners": [{"count": 6}, {"count": 2, "behavior": "sign_flip"}]}
 # Each change moves a default that follows the changed key.
 CHANGES = {
     "window": (JOB | {"network": {"link": {"bandwidth": 1e10}}}, ["/network/link/latency=50ms", "/network/tcp=false"]),
@@ -49,10 +51,7 @@ CHANGES = {
     ),
     "type without an option": (HELD | {"aggregation": "trimmed_mean"}, ["/aggregation/type=bulyan"]),
     "type of training": (HELD, ["/task/training/type=federated_averaging"]),
-    "type with another default": (
-        JOB | {"protocol": {"verification": "majority"}},
-        ["/protocol/verification/type=adaptive"],
-    ),
+    "type with another default": (SIGN_FLIP, ["/miners/1/behavior/type=model_replacement"]),
     "hostile share": (HELD | {"aggregation": "bulyan"}, ["/miners/0/count=2"]),
 }
 
@@ -80,14 +79,15 @@ class StoredConfigs(unittest.TestCase):
 
     def test_a_sweep_of_a_type_takes_a_stored_config_like_the_users_file(self):
         def table(base):
-            axis = {"pointer": "/protocol/verification/type", "values": ["majority", "adaptive"]}
-            (self.folder / "sweep.json").write_text(json.dumps({"base": base, "axes": [axis], "repetitions": 1}))
+            axis = {"pointer": "/miners/1/behavior/type", "values": ["sign_flip", "model_replacement"]}
+            sweep = {"base": base, "axes": [axis], "repetitions": 1, "metrics": ["test_loss"]}
+            (self.folder / "sweep.json").write_text(json.dumps(sweep))
             command = [PROGRAM, "sweep", "sweep.json", "--out", "cells", "--force", "--quiet"]
             subprocess.run(command, cwd=self.folder, capture_output=True, check=True)
             with (self.folder / "cells" / "sweep.csv").open() as rows:
                 return [row["digest"] for row in csv.DictReader(rows)]
 
-        (self.folder / "own.json").write_text(json.dumps(JOB | {"protocol": {"verification": "majority"}}))
+        (self.folder / "own.json").write_text(json.dumps(SIGN_FLIP))
         self.result("own.json", "stored")
         self.assertEqual(table("stored/config.json"), table("own.json"))
 
