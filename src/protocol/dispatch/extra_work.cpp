@@ -3,6 +3,7 @@
 
 #include "stakemine/stake/uint128.hpp"
 
+#include "core/sort_by_key.hpp"
 #include "core/tie_rank.hpp"
 #include "protocol/append_update.hpp"
 #include "protocol/books/held_results.hpp"
@@ -167,12 +168,9 @@ std::vector<MinerIndex> ExtraWork::rank_for_retries(Round round, std::vector<Min
                                                     std::span<const MinerIndex> idle) const {
   // Begin with the miners that have responded, by descending allocation.
   const std::uint64_t tie_seed = parts_.tie_seed(RunParts::Tie::stake, round);
-  const auto largest_first = [&](MinerIndex miner) {
-    const std::uint64_t descending_shards = ~allocated_shards(miner);
-    return std::pair{descending_shards, tie_rank(tie_seed, miner)};
-  };
   std::vector<MinerIndex> miners = std::move(responsive);
-  std::ranges::sort(miners, {}, largest_first);
+  sort_by_key(miners, [tie_seed](MinerIndex miner) { return tie_rank(tie_seed, miner); });
+  sort_by_descending_key(miners, [this](MinerIndex miner) { return allocated_shards(miner); });
 
   // Append the idle miners whose quota is at least one shard, or at least that of the smallest miner that has
   // responded. A smaller one may be too slow for a single shard.

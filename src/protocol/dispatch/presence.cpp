@@ -25,10 +25,11 @@ std::vector<MinerIndex> Presence::idle_miners(std::span<const MinerIndex> busy, 
   // If the round has drawn clients, only they have a weight.
   const std::span<const std::uint64_t> of_clients = setup_.assigner->weights_of_clients();
   const std::span<const std::uint64_t> usual_weights = of_clients.empty() ? setup_.assigner->weights() : of_clients;
+  std::vector<bool> is_busy(setup_.population->size());
+  for (const MinerIndex miner : busy) is_busy[miner] = true;
   std::vector<MinerIndex> idle;
   for (MinerIndex miner = 0; miner < usual_weights.size(); ++miner) {
-    if (usual_weights[miner] == 0) continue;
-    if (std::ranges::binary_search(busy, miner)) continue;
+    if (usual_weights[miner] == 0 || is_busy[miner]) continue;
     if (may_work(miner, now) && is_allowed_by_scheduler(miner)) idle.push_back(miner);
   }
   const stake::CappedStakes stakes{setup_.cap, setup_.assigner->stakes()};
