@@ -31,12 +31,13 @@ async function statusOf(path, headers) {
 async function replay(requests) {
   const answered = [];
   for (const {url, headers} of requests) {
-    const {origin, ...withoutOrigin} = headers;
-    const told = [new URL(url, hub).searchParams.get('seen'), headers.referer].filter(Boolean).map((text) => new URL(text));
+    delete headers.origin;
+    const seen = new URL(url, hub).searchParams.get('seen');
+    const told = [seen, headers.referer].filter(Boolean).map((text) => new URL(text));
     const queries = ['', ...told.map(({search}) => search)];
     const paths = [...kRoutes, ...told.map(({pathname}) => pathname).filter((path) => path.startsWith('/api'))];
     for (const path of paths.flatMap((one) => queries.map((query) => one + query)))
-      if (await statusOf(path, withoutOrigin) < 400) answered.push(path);
+      if (await statusOf(path, headers) < 400) answered.push(path);
   }
   return answered;
 }
@@ -71,7 +72,8 @@ await runTests({
     assert.ok(received.some(({url}) => url.includes('seen=')));
     assert.deepEqual(await replay(received), []);
     assert.ok(!JSON.stringify(received).includes(token));
-    assert.deepEqual(await replay([{url: '/', headers: {authorization: `Bearer ${token}`}}]), kRoutes, 'a leak is noticed');
+    const leak = {url: '/', headers: {authorization: `Bearer ${token}`}};
+    assert.deepEqual(await replay([leak]), kRoutes, 'a leak is noticed');
   },
 
   async 'bookmarks, reloads and downloads work, also after a restart of the browser'() {
