@@ -26,6 +26,7 @@ constexpr auto kCellQuotes = std::to_array<CellQuote>({
     {R"(" has the median )", "; if 0 stands for", R"(" has another median than in the first file; if 0 stands for)"},
     {R"(" has the median )", "; if the units", R"(" has another median than in the first file; if the units)"},
     {"has no feature for ", ", and ignores this text", "has no feature for one of its texts, and ignores it"},
+    {"does not list ", "; rows with an unlisted", "does not list all its texts; rows with an unlisted"},
     {"dates such as ", " fit several orders", "dates fit several orders"},
     {"two numbers in a field, such as ", ", and is taken for texts", "two numbers in a field, and is taken for texts"},
     {"times without a date, such as ", ", and is taken for texts", "times without a date, and is taken for texts"},

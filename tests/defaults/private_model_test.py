@@ -60,6 +60,7 @@ class PrivateModel(DataCase):
         self.assertIn("60 training", summary)
         self.assertIn("does not list", summary)
         self.assertEqual([file.name for file in self.out.iterdir() if "kuru" in file.read_text()], [])
+        self.assertIn("kuru", self.command("validate", "network.json").stderr)
         self.command("predict", str(self.out), "rows.csv")
 
     def test_the_model_does_not_count_dropped_rows(self) -> None:

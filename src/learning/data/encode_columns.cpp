@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "learning/data/encode_columns.hpp"
 
+#include "stakemine/config/cell_text.hpp"
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/branched_sum.hpp"
 #include "stakemine/core/error.hpp"
@@ -60,15 +61,16 @@ std::vector<std::string> training_texts(const Dataset& data, std::size_t column,
   return found;
 }
 
-// The warning is stored with the run, so it has neither the texts nor their counts.
+// The warning is stored with the run, so it counts nothing. Only the terminal shows the text (quoted_cells.hpp).
 void warn_of_unlisted_texts(const std::string& file, const RawColumn& column) {
   const auto is_unlisted = [&](const std::string& text) {
     return !text.empty() && !std::ranges::binary_search(column.categories, text);
   };
-  if (column.categories.empty() || std::ranges::none_of(column.texts, is_unlisted)) return;
-  warn_of_input(file, fmt::format(R"(column "{}" has texts that "categories" does not list; their rows are used, )"
-                                  R"(with 0 in all features of this column)",
-                                  column.name));
+  const auto text = std::ranges::find_if(column.texts, is_unlisted);
+  if (column.categories.empty() || text == column.texts.end()) return;
+  warn_of_input(file, fmt::format(R"(column "{}": "categories" does not list "{}"; rows with an unlisted text are )"
+                                  R"(used, with 0 in all features of this column)",
+                                  config::shown_text(column.name), config::shown_text(*text)));
 }
 
 // The mean of each column over the training rows that have a value; NaN if none has.
