@@ -54,18 +54,6 @@ std::string text_of(beast::string_view text) {
   return {text.data(), text.size()};
 }
 
-// Skips cookies, and limits all other fields. Beast throws an exception if it must store a field beyond 64 kB.
-class RequestParser final : public http::request_parser<http::string_body> {
-  void on_field_impl(http::field field, beast::string_view name, beast::string_view value, error_code& error) override {
-    if (field == http::field::cookie) return;
-    if (name.size() + value.size() > kMostFieldBytes) {
-      error = http::error::header_limit;
-    } else {
-      get().insert(field, name, value);
-    }
-  }
-};
-
 Request read_request(const HttpRequest& message) {
   Request request;
   request.method = text_of(message.method_string());
@@ -87,6 +75,18 @@ bool is_ambiguous(const HttpRequest& message) {
 }
 
 }  // namespace
+
+// Skips cookies, and limits all other fields. Beast throws an exception if it must store a field beyond 64 kB.
+class RequestParser final : public http::request_parser<http::string_body> {
+  void on_field_impl(http::field field, beast::string_view name, beast::string_view value, error_code& error) override {
+    if (field == http::field::cookie) return;
+    if (name.size() + value.size() > kMostFieldBytes) {
+      error = http::error::header_limit;
+    } else {
+      get().insert(field, name, value);
+    }
+  }
+};
 
 // A client that follows running simulations.
 class Follower : public std::enable_shared_from_this<Follower> {
