@@ -30,8 +30,8 @@ class PrivateModel(DataCase):
     def test_a_text_column_needs_its_categories(self) -> None:
         self.table()
         advice = '"categories": [{"column": "diagnosis", "texts": [...]}]'
-        self.assertIn(advice, self.refusal(self.network(categories=None)))
-        self.run_config(self.network(categories=None, ignore=["diagnosis"]))
+        self.assertIn(advice, self.refusal(self.network(categories=[])))
+        self.run_config(self.network(categories=[], ignore=["diagnosis"]))
 
     def test_one_rare_cell_changes_nothing_in_the_preparation(self) -> None:
         self.table()
@@ -42,7 +42,7 @@ class PrivateModel(DataCase):
 
     def test_public_statistics_show_the_rare_text_and_its_share(self) -> None:
         self.table("3,0,kuru")
-        features = self.preparation(self.network(categories=None, public_statistics=True))["features"]
+        features = self.preparation(self.network(categories=[], public_statistics=True))["features"]
         self.assertEqual(features[-1]["text"], "kuru")
         self.assertAlmostEqual(features[-1]["mean"], 1 / 60)
 
@@ -76,7 +76,7 @@ class PrivateModel(DataCase):
 
     def test_a_stored_config_of_an_earlier_release_needs_no_categories(self) -> None:
         self.table()
-        config = self.write_config(self.network(categories=None))
+        config = self.write_config(self.network(categories=[]))
         self.write("manifest.json", json.dumps({"results_version": 14, "files": [{"file": config}]}))
         self.command("validate", config)
 

@@ -91,7 +91,8 @@ class PrivateResults(DataCase):
 
     def test_a_sweep_is_private_if_one_cell_is(self) -> None:
         axes = [{"pointer": "/task/data/path", "values": ["public.csv", "secret.csv"]}]
-        self.write("sweep.json", json.dumps({"base": self.network("public.csv"), "axes": axes, "repetitions": 1}))
+        sweep = {"base": self.network("public.csv"), "axes": axes, "repetitions": 1, "metrics": ["test_accuracy"]}
+        self.write("sweep.json", json.dumps(sweep))
         self.command("sweep", "sweep.json", "--out=whole", *QUICK)
         self.assertEqual(self.mode("whole"), 0o700)
         for part in ("1/2", "2/2"):
@@ -104,7 +105,7 @@ class PrivateResults(DataCase):
             self.command("scale", config, "--nodes=2,4", "--no-advice", f"--out={data}-scale", *QUICK)
             self.assertEqual(self.mode(f"{data}-scale"), of_folder)
             self.command("run", config, f"--out={data}", *QUICK)
-            self.command("whatif", config, "--set=/rounds=2", "--seeds=1", f"--out={data}-whatif.html")
+            self.command("whatif", config, "--vary=/rounds=2", "--seeds=1", f"--out={data}-whatif.html")
             self.command("report", "public", data, f"--out={data}-both.html")
             self.command("predict", data, "public.csv", f"--out={data}-by-model.csv")
             self.command("predict", "public", f"{data}.csv", f"--out={data}-by-rows.csv")
