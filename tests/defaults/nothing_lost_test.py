@@ -87,11 +87,12 @@ class NothingLost(unittest.TestCase):
                 self.assertFalse(list(self.out.glob(".*")))
 
     def test_a_study_that_grows_keeps_only_the_edited_table(self) -> None:
-        for words, more in ((SWEEP, "--set=/repetitions=2"), ([*SCALE, "--no-advice"], "--nodes=8")):
+        scale = ["scale", "network.json", "--no-advice"]
+        for words, more in ((SWEEP, [*SWEEP, "--set=/repetitions=2"]), ([*scale, "--nodes=4"], [*scale, "--nodes=8"])):
             shutil.rmtree(self.out, ignore_errors=True)
             self.call(*words, "--out=out")
             copies = self.edit(self.out / "summary.csv")
-            self.assert_copies(copies, self.call(*words, more, "--out=out", "--resume"))
+            self.assert_copies(copies, self.call(*more, "--out=out", "--resume"))
 
     def test_tables_that_no_manifest_lists_yet_are_told_apart(self) -> None:
         self.call(*SWEEP, "--out=out")
