@@ -29,7 +29,7 @@ NETWORKS: dict[str, dict[str, Any]] = {
     "backups": {"protocol": {"over_provisioning": 1}},
     "lost messages": LOSS,
     "tree": LOSS | {"exchange": {"type": "tree", "fan_in": 3}},
-    "ring": QUORUM | {"exchange": {"type": "all_reduce"}},
+    "ring": LOSS | {"exchange": {"type": "all_reduce"}},
     "failing leaders": LEADERS | {"protocol": {"deadline": 1}},
     "masks and a quorum": {"privacy": MASKED, "protocol": {"quorum": 0.7}},
     "masks that are given up": LOSS | {"privacy": MASKED, "faults": {"loss": {"rate": 0.06}}},

@@ -41,6 +41,8 @@ class Asynchronous(unittest.TestCase):
             config = BASE | {"task": TASK | {"placement": "iid"}, "privacy": privacy}
             tables = run_tables(PROGRAM, config | asynchronous())
             counted = [row["miner"] for row in tables["history"] if row["outcome"] == "counted"]
+            if noise_by == "miners":  # The updates that are on their way at the end count too.
+                counted = [row["miner"] for row in tables["history"] if row["done_s"]]
             rounds = run_tables(PROGRAM, config | {"rounds": max(map(counted.count, counted))})["rounds"]
             self.assertAlmostEqual(float(tables["rounds"][-1]["epsilon"]), float(rounds[-1]["epsilon"]), delta=0.1)
 

@@ -105,10 +105,11 @@ class Turns(unittest.TestCase):
             self.assertEqual(result.column("miners", "reward"), [0] * 5)
             self.assertEqual(result.summary["ledger"]["slashed"], 0)
 
-    def test_only_what_a_failed_leader_has_read_costs_epsilon(self) -> None:
+    def test_what_is_sent_to_a_failed_leader_costs_epsilon(self) -> None:
         privacy = {"unit": "miner", "clip": 1, "noise_multiplier": 2}
-        result = run({}, rounds=1, task=LEARNING, privacy=privacy, miners=[{}, {"latency": 0.4}], faults=outage(0.5))
-        self.assertEqual([epsilon > 0 for epsilon in result.column("miners", "epsilon")], [True, False])
+        miners = [{}, {"latency": 0.4}, {"speed": 1}]  # The second update arrives too late, and the third is not made.
+        result = run({}, rounds=1, task=LEARNING, privacy=privacy, miners=miners, faults=outage(0.5))
+        self.assertEqual([epsilon > 0 for epsilon in result.column("miners", "epsilon")], [True, True, False])
         self.assertEqual(result.column("rounds", "parameter_norm"), [0])
 
     def test_a_validator_that_missed_a_commit_fetches_the_state(self) -> None:
