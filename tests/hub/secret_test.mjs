@@ -103,9 +103,8 @@ await runTests({
 
   async 'the largest cookies of other programs do no harm'() {
     const page = await open(other);
-    await page.evaluate(() => {
-      for (let i = 100; i < 280; ++i) document.cookie = `c${i}=${'x'.repeat(4090)}`;
-    });
+    const cookies = Array.from({length: 180}, (_, i) => ({name: `c${i}`, value: 'x'.repeat(4090), url: other}));
+    await page.setCookie(...cookies);
     await page.goto(other);
     assert.ok(received.at(-1).headers.cookie.length > 700_000);
     await page.goto(link);
