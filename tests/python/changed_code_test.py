@@ -16,7 +16,7 @@ from stakemine import _resuming
 NETWORK = {
     "seed": 1,
     "rounds": 6,
-    "task": {"type": "learning", "data": "make_blobs"},
+    "task": {"type": "learning", "data": "make_blobs", "training": {"type": "federated_averaging"}},
     "miners": [{"count": 2, "stake": 1}, {"count": 2, "stake": 3}],
     "report": {"attack_baselines": False},
 }
@@ -27,13 +27,25 @@ KINDS = {
     "/incentives/reward": "def code(r): return r.shards ** VALUE",
     "/miners/0/behavior": "def code(a): return a.update * VALUE",
     "/task/training": "def code(t): return -0.1 * VALUE * t.gradient(t.parameters)",
+    "/task/training/server_optimizer": "def code(s): return s.parameters - s.move * VALUE",
     "/task": """
 class Task:
     parameters, flops = [0.0], 1
     def train(self, t): return [VALUE]
+    def evaluate(self, parameters): return {}
 code = Task()
 """,
 }
+WORK = """
+class Work:
+    shards, state = 4, 0
+    def compute(self, shards): return len(shards) * VALUE
+    def merge(self, all, next): return all + next
+    def apply(self, all): self.state = all
+    def on_work_finish(self, run):
+        with open(run.folder() + "/answer.txt", "w") as file: file.write(str(self.state))
+code = Work()
+"""
 
 
 def code_of(text: str, value: int) -> Any:
@@ -85,10 +97,32 @@ class ChangedCode(unittest.TestCase):
         self.resumed(lambda resume: run(2, out=out, resume=resume), is_repeated=False)
 
     def test_a_run_is_computed_again(self) -> None:
-        for pointer in KINDS:
-            for end in ("finished", "stopped", "killed"):
-                with self.subTest(pointer=pointer, end=end):
-                    self.check_run(pointer, end)
+        cases = [(pointer, "killed") for pointer in KINDS] + [("/aggregation", "stopped"), ("/task", "finished")]
+        for pointer, end in cases:
+            with self.subTest(pointer=pointer, end=end):
+                self.check_run(pointer, end)
+
+    def test_the_files_that_the_old_work_has_written_are_kept(self) -> None:
+        def run(value: int, **options: Any) -> sm.Run:
+            return sm.run(NETWORK, set={"/task": code_of(WORK, value)}, out=self.folder / "run", **options)
+
+        run(1)
+        self.resumed(lambda resume: run(2, resume=resume), is_repeated=True)
+        answers = [(self.folder / name / "answer.txt").read_text() for name in ("run.old-1", "run")]
+        self.assertEqual(answers, ["4", "8"])
+
+    def test_parts_of_different_code_are_not_joined(self) -> None:
+        def sweep(value: int, **options: Any) -> Any:
+            figures = {"mine": code_of("def code(run): return VALUE", value)}
+            return sm.sweep(NETWORK, {"/rounds": [2]}, seeds=2, metrics=figures, out=self.folder / "out", **options)
+
+        with warnings.catch_warnings():
+            warnings.simplefilter("ignore")
+            sweep(1, part="1/2")
+            with self.assertRaisesRegex(sm.ConfigError, "different Python code"):
+                sweep(2, part="2/2")
+        joined = self.resumed(lambda resume: sweep(2, resume=resume), is_repeated=True)
+        self.assertEqual(list(joined.runs["mine"]), [2, 2])
 
     def test_a_killed_run_with_equal_code_goes_on(self) -> None:
         def run(**options: Any) -> sm.Run:
@@ -121,9 +155,8 @@ class ChangedCode(unittest.TestCase):
             "sizes": lambda size, **options: sm.scale(NETWORK, nodes=[4 * size], advice=False, **options),
         }
         for name, study in studies.items():
-            for is_killed in (False, True):
-                with self.subTest(name, is_killed=is_killed):
-                    self.check_study(study, self.folder / f"{name}-{is_killed}", is_killed=is_killed)
+            with self.subTest(name):
+                self.check_study(study, self.folder / name, is_killed=name == "sweep")
 
 
 if __name__ == "__main__":

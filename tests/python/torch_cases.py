@@ -368,7 +368,7 @@ class Modules(Case):
 
 
 class StoredRuns(Case):
-    def test_are_not_resumed_with_another_model(self):
+    def test_are_not_continued_with_another_model(self):
         def model(dropout=0.0, weight=1.0, shift=0.0, factor=1.0, is_own=False):
             torch.manual_seed(0)
             module, weights = nn.Sequential(nn.Dropout(dropout), nn.Linear(4, 2)), torch.tensor([1, weight])
@@ -376,14 +376,19 @@ class StoredRuns(Case):
             custom = lambda z, y: factor * functional.cross_entropy(z, y, weights)  # noqa: E731
             return {"/task/model": sm.TorchModel(module, loss=custom if is_own else nn.CrossEntropyLoss(weights))}
 
-        for is_own, changes in ((False, ("dropout", "weight", "shift")), (True, ("weight", "factor"))):
+        def resume(folder, **options):
+            return sm.run(network(None), set=model(**options), out=f"{folder}/run", resume=True).digest
+
+        # Tensors are no code, but a part of the config.
+        for is_own, of_config, of_code in ((False, ("weight", "shift"), "dropout"), (True, ("weight",), "factor")):
             with tempfile.TemporaryDirectory() as folder:
                 first = sm.run(network(None), set=model(is_own=is_own), out=f"{folder}/run")
-                again = sm.run(network(None), set=model(is_own=is_own), out=f"{folder}/run", resume=True)
-                self.assertEqual(again.digest, first.digest)
-                for name in changes:
+                self.assertEqual(resume(folder, is_own=is_own), first.digest)
+                for name in of_config:
                     with self.subTest(name), self.assertRaisesRegex(sm.ConfigError, "exists already"):
-                        sm.run(network(None), set=model(is_own=is_own, **{name: 0.5}), out=f"{folder}/run", resume=True)
+                        resume(folder, is_own=is_own, **{name: 0.5})
+                with self.assertWarnsRegex(RuntimeWarning, "computed again"):
+                    self.assertNotEqual(resume(folder, is_own=is_own, **{of_code: 0.5}), first.digest)
 
     def test_are_computed_again_with_other_code(self):
         def run(folder, result):

@@ -270,8 +270,10 @@ class Runs(Case):
         with tempfile.TemporaryDirectory() as folder:
             out = f"{folder}/run"
             self.assertLess(sm.run(config, out=out, on_round=stop).summary["rounds"], 30)
+            other = sm.TorchModel(normalised(), metrics={"nats": cross_entropy})
+            next(other.module.parameters()).detach().add_(1)
             with self.assertRaisesRegex(sm.ConfigError, "config"):
-                sm.run(config, out=out, resume=True, set={"/task/model": sm.TorchModel(normalised())})
+                sm.run(config, out=out, resume=True, set={"/task/model": other})
             resumed, complete = (sm.run(config, out=out, resume=True) for _ in range(2))
             opened = sm.open(out)
             stored = np.genfromtxt(f"{out}/rounds.csv", delimiter=",", names=True)

@@ -240,6 +240,8 @@ void RunJob::State::set_aside(experiment::Checkpoints& checkpoints, std::string_
     std::filesystem::create_directory(old, place->target);
     platform::copy_folder_access(place->target.c_str(), old.c_str());
     fill_with_run(old, place->target);
+    // A finished work of the user's may have written files, which the new code will write again.
+    if (place->has_other_code && std::filesystem::exists(old / "state.json")) copy_other_files(old, place->target);
     kept = old.string();
   }
   if (experiment::Checkpoints::exist_in(checkpoints.folder())) {

@@ -70,4 +70,15 @@ void fill_with_run(const fs::path& folder, const fs::path& run) {
   remove_if_present(folder / kUnfinishedMark);
 }
 
+// A hard link would not do, because the user's code may write its file in place.
+void copy_other_files(const fs::path& folder, const fs::path& run) {
+  for (const std::string& name : names_in_folder(run)) {
+    if (path_exists(folder / name) || is_working_folder(name) || name == OwnedFolder::kMark) continue;
+    std::error_code error;
+    fs::copy(run / name, folder / name, fs::copy_options::recursive | fs::copy_options::copy_symlinks, error);
+    errno = error.value();
+    if (error) throw_errno("write", folder / name);
+  }
+}
+
 }  // namespace stakemine::report

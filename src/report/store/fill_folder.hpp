@@ -12,4 +12,7 @@ namespace stakemine::report {
 /// power. The caller must have checked that the folder's result may be replaced. \throws RunError
 void fill_with_run(const std::filesystem::path& folder, const std::filesystem::path& run);
 
+/// Copies all that `run` has and `folder` lacks, such as the files that a user's work has written. \throws RunError
+void copy_other_files(const std::filesystem::path& folder, const std::filesystem::path& run);
+
 }  // namespace stakemine::report
