@@ -105,7 +105,8 @@ std::string link_to_run(const std::filesystem::path& run, const std::filesystem:
   const auto report = run / "report.html";
   const auto link = full_path(report).lexically_relative(full_path(page).parent_path());
   const bool is_beside_page = std::distance(link.begin(), link.end()) <= 2;
-  const bool is_shown = !reveals_folders(report.string()) && report.lexically_normal().string().ends_with(link.string());
+  const bool is_shown =
+      !reveals_folders(report.string()) && report.lexically_normal().string().ends_with(link.string());
   return !link.string().starts_with("../") && (is_beside_page || is_shown) ? link.string() : "";
 }
 

@@ -14,6 +14,7 @@
 #include <cctype>
 #include <ranges>
 #include <system_error>
+#include <utility>
 
 #include <fmt/core.h>
 
@@ -86,6 +87,32 @@ std::string unescaped_json_string(std::string_view inside) {
   }
 }
 
+// Each text of a JSON value, with the key under which it stands. \param key that of the value itself.
+std::vector<std::pair<std::string, std::string>> keyed_texts_of(std::string_view json, std::string key) {
+  std::vector<std::pair<std::string, std::string>> texts;
+  for (std::size_t begin = json.find('"'); begin != kNowhere;) {
+    const std::size_t end = end_of_json_string(json, begin);
+    const std::string text = unescaped_json_string(json.substr(begin + 1, end - begin - 1));
+    const std::size_t next = json.find_first_not_of(" \t\r\n", end + 1);
+    if (next != kNowhere && json[next] == ':') {
+      key = last_name_of(text);  // The keys of "set" are pointers.
+    } else {
+      texts.emplace_back(key, text);
+    }
+    begin = json.find('"', end + 1);
+  }
+  return texts;
+}
+
+// A command may say "../data/a.csv" for the file that the stored config calls "/home/data/a.csv".
+std::string absolute_form_of(const std::string& path, const std::vector<std::string>& others) {
+  if (path.starts_with('/')) return path;
+  const std::string tail = '/' + path.substr(std::min(path.find_first_not_of("~./"), path.size()));
+  const auto is_form = [&](const std::string& other) { return other.starts_with('/') && other.ends_with(tail); };
+  const auto found = std::ranges::find_if(others, is_form);
+  return found == others.end() ? path : *found;
+}
+
 // Whether a path ends where this text begins. A full stop may end the sentence, and a slash continues below the path.
 bool can_follow_path(std::string_view after) {
   if (after.starts_with('.')) after.remove_prefix(1);
@@ -132,27 +159,17 @@ void PagePaths::add_value(std::string_view key, std::string_view text) {
   if (std::ranges::count(kKeysOfNames, key) == 0 && std::ranges::count(kKeysWithoutPaths, key) == 0) add_path(text);
 }
 
-void PagePaths::add_config(std::string_view json, std::string key) {
-  for (std::size_t begin = json.find('"'); begin != kNowhere;) {
-    const std::size_t end = end_of_json_string(json, begin);
-    const std::string text = unescaped_json_string(json.substr(begin + 1, end - begin - 1));
-    const std::size_t next = json.find_first_not_of(" \t\r\n", end + 1);
-    if (next != kNowhere && json[next] == ':') {
-      key = last_name_of(text);  // The keys of "set" are pointers.
-    } else {
-      add_value(key, text);
-    }
-    begin = json.find('"', end + 1);
+void PagePaths::add_config(std::string_view json) {
+  for (const auto& [key, text] : keyed_texts_of(json, "")) {
+    add_value(key, text);
+    if (has_file_extension(text)) plain_names_.insert(text);
   }
 }
 
 void PagePaths::add_assignment(std::string_view pointer, std::string_view values) {
   const std::string key{last_name_of(pointer)};
-  if (values.find('"') != kNowhere) {
-    add_config(values, key);
-    return;
-  }
-  // A comma may be part of a path, or separate the values of --vary.
+  for (const auto& [inner_key, text] : keyed_texts_of(values, key)) add_value(inner_key, text);
+  // A text needs no quotes, and a comma may be part of a path or separate the values of --vary.
   const std::size_t comma = std::min({values.find(",/"), values.find(",../"), values.find(",~")});
   add_value(key, values.substr(0, comma));
   if (comma != kNowhere) add_assignment(pointer, values.substr(comma + 1));
@@ -189,15 +206,15 @@ void PagePaths::add_compared(std::span<const std::string> folders) {
   }
 }
 
-// An absolute and a relative path may mean the same file, so only paths of one form are told apart.
 std::string PagePaths::shown_name(const KnownPath& path) const {
-  const auto found = namesakes_.find(std::string{last_name_of(path.identity)});
-  if (found == namesakes_.end()) return path.name;
-  std::vector<std::string> rivals = found->second;
-  std::erase_if(rivals,
-                [&](const std::string& other) { return other.starts_with('/') != path.identity.starts_with('/'); });
-  if (rivals.size() < 2) return path.name;
-  return fmt::format("folder-{}/{}", std::ranges::find(rivals, path.identity) - rivals.begin() + 1, path.name);
+  const std::string name{last_name_of(path.identity)};
+  const auto namesakes = namesakes_.find(name);
+  if (namesakes == namesakes_.end()) return path.name;
+  std::vector<std::string> files = namesakes->second;
+  std::erase_if(files, [&](const std::string& file) { return absolute_form_of(file, namesakes->second) != file; });
+  if (files.size() == 1 && !plain_names_.contains(name)) return path.name;
+  const auto place = std::ranges::find(files, absolute_form_of(path.identity, namesakes->second));
+  return fmt::format("folder-{}/{}", place - files.begin() + 1, path.name);
 }
 
 PagePaths::Found PagePaths::known_path_at(std::string_view rest) const {

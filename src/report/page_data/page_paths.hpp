@@ -27,8 +27,8 @@ namespace stakemine::report {
 class PagePaths {
  public:
   void add_command(std::span<const std::string> words);
-  /// \param json may be cut off. \param key that of the document itself, if it is a value in another one.
-  void add_config(std::string_view json, std::string key = {});
+  /// \param json may be cut off.
+  void add_config(std::string_view json);
   /// Adds the configs that the folder of a result has.
   void add_configs_in(const std::filesystem::path& folder);
   /// Adds the folders of a comparison, and their configs.
@@ -57,6 +57,7 @@ class PagePaths {
 
   std::map<std::string, KnownPath> paths_;                     // by each spelling
   std::map<std::string, std::vector<std::string>> namesakes_;  // identities, in the order of their arrival
+  std::set<std::string> plain_names_;                          // of files that a config names without a folder
   std::set<std::string> folders_;                              // each spelling of each folder above the paths
   std::set<std::string, std::less<>> names_;                   // only their first words
 };
