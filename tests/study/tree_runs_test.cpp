@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/error.hpp"
-#include "stakemine/experiment/config_warnings.hpp"
 #include "stakemine/experiment/memory.hpp"
 
 #include "experiment/small_network.hpp"
@@ -232,10 +231,8 @@ TEST(Tree, LosesOnlyTheMessagesOfAWindowsGroups) {
   EXPECT_EQ(waiting.lost_messages, 1U);
   EXPECT_EQ(waiting.faults.value().lost_shards, 1U);
   EXPECT_THAT(waiting.virtual_time_s, near(hop_s(25, 0.005) + 15 + hop_s(1, 0.005)));
-  EXPECT_EQ(run_timed(one_miner_cut).summary.faults.value().lost_shards, 40U)
-      << "its aggregator waits until the deadline";
-  EXPECT_THAT(config_warnings(small_network::config_with(timed() + one_miner_cut)),
-              ElementsAre(HasSubstr("/exchange/wait")));
+  EXPECT_EQ(run_timed(one_miner_cut).summary.faults.value().lost_shards, 1U)
+      << "its aggregator forwards the other updates before the deadline";
 }
 
 // The warnings of a run, and the cause if no update has arrived.

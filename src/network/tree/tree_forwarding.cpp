@@ -13,39 +13,33 @@ void TreeForwarding::begin_request(std::vector<HopTransfers> sums, VirtualTime b
   };
   if (std::ranges::equal(sums, sums_, are_alike)) return;
   sums_ = std::move(sums);
-  find_cutoffs();
-  find_last_moments();
-}
-
-void TreeForwarding::find_cutoffs() {
-  constexpr double kMargin = 0.05;  // This share of the deadline is left for jitter and repeated messages.
-  const double margin_of_level_s = kMargin * deadline_s_ / shape_.levels();
-  const auto level_of_children = [this](const HopTransfers& sums) { return shape_.level_of(sums.parent) - 1; };
   cutoff_s_.assign(shape_.levels() + 2, deadline_s_);
+  last_moment_s_.assign(shape_.aggregators() + 1, deadline_s_);
+  const auto level_of_children = [this](const HopTransfers& hops) { return shape_.level_of(hops.parent) - 1; };
   for (std::uint32_t level = shape_.levels(); level > 0; --level) {
-    const auto first = std::ranges::lower_bound(sums_, level, {}, level_of_children);
-    const auto end = std::ranges::upper_bound(sums_, level, {}, level_of_children);
-    const std::span<HopTransfers> of_level{first, end};
-    hops_.carry_together(Direction::to_hub, of_level);
-    double longest_s = 0;
-    for (const HopTransfers& sums : of_level) {
-      // A child handles its own message, and the parent handles those of all children.
-      const double handling_s = static_cast<double>(1 + sums.children.size()) * message_s_;
-      longest_s = std::max(longest_s, seconds(std::ranges::max(sums.arrivals)) + handling_s);
-    }
-    cutoff_s_[level] = cutoff_s_[level + 1] - longest_s - margin_of_level_s;
+    const std::span<HopTransfers> of_level{std::ranges::equal_range(sums_, level, {}, level_of_children)};
+    find_cutoff(level, of_level);
+    find_last_moments(of_level);
   }
 }
 
-void TreeForwarding::find_last_moments() {
-  last_moment_s_.assign(shape_.aggregators() + 1, deadline_s_);
-  for (std::size_t index = sums_.size(); index-- > 0;) {
-    const HopTransfers& sums = sums_[index];
-    for (std::size_t i = 0; i < sums.children.size(); ++i) {
-      const Duration alone = hops_.time_alone(Direction::to_hub, sums.parent, sums.children[i], sums.bytes[i]);
-      last_moment_s_[sums.children[i]] = last_moment_s_[sums.parent] - seconds(alone) - 2 * message_s_;
-    }
+void TreeForwarding::find_cutoff(std::uint32_t level, std::span<HopTransfers> of_level) {
+  constexpr double kMargin = 0.05;  // This share of the deadline is left for jitter and repeated messages.
+  hops_.carry_together(Direction::to_hub, of_level);
+  double longest_s = 0;
+  for (const HopTransfers& sums : of_level) {
+    // A child handles its own message, and the parent handles those of all children.
+    const double handling_s = static_cast<double>(1 + sums.children.size()) * message_s_;
+    longest_s = std::max(longest_s, seconds(std::ranges::max(sums.arrivals)) + handling_s);
   }
+  cutoff_s_[level] = cutoff_s_[level + 1] - longest_s - kMargin * deadline_s_ / shape_.levels();
+}
+
+void TreeForwarding::find_last_moments(std::span<HopTransfers> of_level) {
+  hops_.carry_each_alone(Direction::to_hub, of_level);
+  for (const HopTransfers& sums : of_level)
+    for (std::size_t i = 0; i < sums.children.size(); ++i)
+      last_moment_s_[sums.children[i]] = last_moment_s_[sums.parent] - seconds(sums.arrivals[i]) - 2 * message_s_;
 }
 
 VirtualTime TreeForwarding::end_of_wait(std::uint32_t aggregator, std::span<const VirtualTime> arrivals,

@@ -35,8 +35,9 @@ class TreeForwarding {
                                         std::size_t wanted) const;
 
  private:
-  void find_cutoffs();
-  void find_last_moments();
+  /// These two need the times of the level above.
+  void find_cutoff(std::uint32_t level, std::span<HopTransfers> of_level);
+  void find_last_moments(std::span<HopTransfers> of_level);
 
   const TreeShape& shape_;
   const TreeHops& hops_;
