@@ -170,7 +170,7 @@ class Departures(unittest.TestCase):
     def test_notice_also_ends_a_whole_assignment(self):
         result = self.one_leaves(52, notice_leave=True)
         self.assertEqual((lost(result), float(rows_of(result, 15)[0]["ended_s"])), (0, 52.001))
-        self.assertAlmostEqual(end_s(result), 200, delta=0.01)
+        self.assertAlmostEqual(end_s(result), 100 + 10, delta=0.01)  # The others share its work.
 
 
 class IdleMiners(unittest.TestCase):

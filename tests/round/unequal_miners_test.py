@@ -101,10 +101,10 @@ class SizedChunks(unittest.TestCase):
 
 
 class Retries(unittest.TestCase):
-    def test_the_fewest_miners_that_cover_the_lost_shards_get_them(self):
+    def test_the_survivors_share_the_lost_shards_by_stake(self):
         miners = [WHALE, {"stake": 20, "speed": 2e10}, {"count": 5, "stake": 11, "speed": 11e9}]
         result = run(miners, {"deadline": 13, "reassign": 1}, faults=DEAD_WHALE)
-        self.assertEqual(shards_sent_at(result, 13), [88, 162])
+        self.assertEqual(shards_sent_at(result, 13), [36, 36, 37, 37, 37, 67])  # 250 · 11 / 75, and 250 · 20 / 75
         self.assertEqual(times_counted(result), {1: 1000})
 
     def test_what_would_miss_the_deadline_waits_for_the_next_request(self):
