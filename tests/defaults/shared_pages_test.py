@@ -165,7 +165,9 @@ class Studies(PageCase):
         self.assert_shareable(1)
 
     def test_plans(self):
-        self.make("p", "plan", self.config, "--least", "/rounds=1,2", "--require", "test_accuracy >= 0", "--seeds=1")
+        (self.project / "secret configs").mkdir()
+        config = self.add_config("secret configs/plan.json", DATA | {"path": self.table})
+        self.make("p", "plan", "--require", "test_accuracy >= 0", "--seeds=1", "--least", "/rounds=1,2", config)
         self.make("d", "plan", self.add_sweep(least="round_s"))
         self.assert_shareable(4)
 

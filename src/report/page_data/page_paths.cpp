@@ -186,6 +186,8 @@ void PagePaths::add_command(std::span<const std::string> words) {
     const std::size_t equals = word.find('=');
     if ((option == "set" || option == "vary") && equals != kNowhere) {
       add_assignment(word.substr(0, equals), word.substr(equals + 1));
+    } else if (has_file_extension(word)) {  // The config may follow any option.
+      add_path(word);
     } else {
       add_value(option, word);
     }
