@@ -20,32 +20,33 @@ bool repeats_default(const ObjectDescription& options, const Entry& entry) {
 
 // NOLINTBEGIN(misc-no-recursion): descriptions are nested.
 
-void omit_in_choice(const FamilyBase& family, Value& choice) {
+void omit_in_choice(const FamilyBase& family, Value& choice, std::string_view kept_key) {
   const Value* const type = choice.find("type");
   if (type == nullptr || !type->is_string()) return;
   const std::size_t index = family.index_of(type->string());
   if (index == family.size()) return;
   const ObjectDescription& options = *family.info(index).options;
-  std::erase_if(choice.object(), [&](const Entry& entry) { return repeats_default(options, entry); });
-  omit_member_defaults(options, choice);
+  std::erase_if(choice.object(),
+                [&](const Entry& entry) { return entry.key != kept_key && repeats_default(options, entry); });
+  omit_member_defaults(options, choice, kept_key);
 }
 
-void omit_in_field(const Field& field, Value& value) {
+void omit_in_field(const Field& field, Value& value, std::string_view kept_key) {
   if (value.is_array()) {
-    for (Value& element : value.array()) omit_in_field(field, element);
+    for (Value& element : value.array()) omit_in_field(field, element, kept_key);
   } else if (field.nested() != nullptr) {
-    omit_member_defaults(*field.nested(), value);
+    omit_member_defaults(*field.nested(), value, kept_key);
   } else if (field.family() != nullptr) {
-    omit_in_choice(*field.family(), value);
+    omit_in_choice(*field.family(), value, kept_key);
   }
 }
 
 }  // namespace
 
-void omit_member_defaults(const ObjectDescription& description, Value& section) {
-  if (const FamilyBase* const family = description.inline_choice().family) omit_in_choice(*family, section);
+void omit_member_defaults(const ObjectDescription& description, Value& section, std::string_view kept_key) {
+  if (const FamilyBase* const family = description.inline_choice().family) omit_in_choice(*family, section, kept_key);
   for (const auto& field : description.fields())
-    if (Value* const value = section.find(field->name())) omit_in_field(*field, *value);
+    if (Value* const value = section.find(field->name())) omit_in_field(*field, *value, kept_key);
 }
 
 // NOLINTEND(misc-no-recursion)

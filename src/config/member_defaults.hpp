@@ -6,9 +6,12 @@
 #include "stakemine/config/forward.hpp"
 #include "stakemine/config/value.hpp"
 
+#include <string_view>
+
 namespace stakemine::config {
 
 /// Removes the options of the chosen types that have their default values, at every depth of the section.
-void omit_member_defaults(const ObjectDescription& description, Value& section);
+/// \param kept_key names an option that stays even so.
+void omit_member_defaults(const ObjectDescription& description, Value& section, std::string_view kept_key);
 
 }  // namespace stakemine::config

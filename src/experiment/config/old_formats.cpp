@@ -257,8 +257,9 @@ config::Value parse_migrated_config(const std::string& file) {
 config::Value parse_config_file(const std::string& file) {
   config::Value document = parse_migrated_config(file);
   // The stored base of a sweep is the user's own text, and not a resolved config.
-  if (is_stored_file(file) && std::filesystem::path{file}.filename() != "stored-base.json")
-    config::omit_member_defaults(ExperimentConfig::description(), document);
+  if (!is_stored_file(file) || std::filesystem::path{file}.filename() == "stored-base.json") return document;
+  // Without "reference_speed", a time may be refused as ambiguous.
+  config::omit_member_defaults(ExperimentConfig::description(), document, /*kept_key=*/"reference_speed");
   return document;
 }
 
