@@ -180,8 +180,7 @@ void add_whatif(CLI::App& app, WhatIfArguments& arguments) {
   whatif.add_option("--set", arguments.sets, "Set one value of the config (null: its default); may be repeated")
       ->type_name("/POINTER=VALUE")
       ->allow_extra_args(false);
-  whatif.add_option("--out", arguments.out, "The file for the page (default: <config>-whatif[-<k>].html)")
-      ->type_name("FILE");
+  whatif.add_option("--out", arguments.out, "The page's file (default: <config>-whatif[-<k>].html)")->type_name("FILE");
 }
 
 void add_hub(CLI::App& app, HubArguments& arguments) {
