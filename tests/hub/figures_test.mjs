@@ -79,8 +79,8 @@ await runTests({
   },
 
   async 'a comparison keeps the choice in its address, and ends with its command and the citation'() {
-    stakemine('report', ...rules);
-    const page = await open(`file://${folder}/comparison.html`);
+    const file = stakemine('report', ...rules).trim();
+    const page = await open(`file://${folder}/${file}`);
     for (const value of ['2', 'train_loss', 'test_loss']) await press(page, `#choices [value="${value}"]`, ' ');
     assert.equal(await page.evaluate('location.hash'), '#runs=1,3&metrics=test_accuracy,test_loss&by=round');
     await page.reload();

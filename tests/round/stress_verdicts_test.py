@@ -235,7 +235,7 @@ class StressVerdicts(unittest.TestCase):
                 summary["cells"][0]["repetitions"] = [{"messages_a_second": rate} for rate in measured]
                 (self.folder / name / "summary.json").write_text(json.dumps(summary))
             self.assertIn(words, self.said("diff", "a", "b", status=status))
-            self.said("report", "a", "b")
+            self.said("report", "a", "b", "--out", "comparison.html")
             self.assertIn(words, (self.folder / "comparison.html").read_text(encoding="utf-8"))
         self.said("run", self.network(), "--out", "run")
         for command in ("diff", "report"):
