@@ -27,6 +27,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 namespace stakemine::report {
 namespace {
