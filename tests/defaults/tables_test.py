@@ -43,6 +43,12 @@ class ColumnsNamedLikeKeys(DataCase):
         self.assertEqual(self.column("stake"), [1, 1])
         self.assertEqual(self.run_file(self.out / "config.json")["digest"], digest)
 
+    def test_a_change_can_name_a_column_in_the_stored_config(self):
+        self.write("nodes.csv", "name,gflops", "a,2")
+        self.run_config(listed())
+        changed = self.run_file(self.out / "config.json", "--set", "/miners/0/table/speed=gflops")
+        self.assertAlmostEqual(changed["virtual_time_s"], 6 / 2, places=2)
+
     def test_a_quantity_without_a_unit_is_refused(self):
         self.write("nodes.csv", "name,speed", "a,2")
         self.assertIn('"speed": {"column": "speed", "unit": "Gflop/s"}', self.refusal(listed()))
@@ -62,7 +68,7 @@ class ColumnsNamedLikeKeys(DataCase):
         for column, key, value in cases:
             with self.subTest(column):
                 self.write("nodes.csv", f"name,{column}", "a,8", "b,2")
-                self.assertIn(f'"{key}": "{column}" to read it', printed())
+                self.assertIn(f'column "{column}" is not read', printed())
                 self.assertNotIn("is not read", printed(**{key: value}))
 
     def test_inspect_leaves_out_a_column_that_it_does_not_use(self):

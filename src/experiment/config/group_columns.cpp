@@ -2,10 +2,10 @@
 #include "experiment/config/group_columns.hpp"
 
 #include "stakemine/config/cell_text.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/input_notes.hpp"
 
+#include "config/old_names.hpp"
 #include "config/table/column_roles.hpp"
 #include "config/table/named_column.hpp"
 
@@ -87,9 +87,10 @@ class GroupColumns {
   void warn_of_unread_quantities(const config::TableReader& table) const {
     for (const auto& [key, name] : config::columns_similar_to_keys(table)) {
       if (description_.find(key) == nullptr || is_stated(key)) continue;
-      warn_of_input(table.path(), fmt::format(R"(column "{0}" is not read; in "table", write "{1}": "{0}" to read it, )"
-                                              R"(or "{1}": null to leave it out)",
-                                              config::shown_text(name), key));
+      warn_of_input(table.path(),
+                    fmt::format(R"(column "{0}" is not read, but may give the {1}; `stakemine inspect` proposes keys )"
+                                R"(for this file, and "{1}": null in "table" leaves the column out)",
+                                config::shown_text(name), key));
     }
   }
 
@@ -112,6 +113,15 @@ class GroupColumns {
                                            config::shown_text(table.header()[*column])));
   }
 
+  // A stored group must not state the default of a quantity, because that would replace a column that a change names.
+  void leave_defaults_unstored() {
+    for (const auto& [key, member] : kNodeColumns) {
+      const config::Field* const field = description_.find(key);
+      if (field == nullptr || document_.find(key) != nullptr || !field->present(group_)) continue;
+      nodes_.derived[key] = config::json_of_field(*field, group_);
+    }
+  }
+
  private:
   // Whether the group or its table gives the quantity, or leaves it out by null. The keys of a link count as one.
   [[nodiscard]] bool is_stated(std::string_view key) const {
@@ -128,9 +138,7 @@ class GroupColumns {
 
   void read_column(const config::Field& field, const config::Value& column) {
     field.read(group_, distribution_of_column(column, written()), reader_);
-    config::ValueBuilder resolved;
-    field.write(group_, resolved);
-    nodes_.derived[field.name()] = config::to_json(resolved.take());
+    nodes_.derived[field.name()] = config::json_of_field(field, group_);
   }
 
   const config::ObjectDescription& description_;
@@ -158,6 +166,7 @@ void read_group_columns(const config::ObjectDescription& description, void* grou
   columns.warn_of_unread_quantities(table);
   columns.warn_of_unread_counts(table);
   columns.note_unread_cores(table);
+  columns.leave_defaults_unstored();
 }
 
 }  // namespace stakemine::experiment
