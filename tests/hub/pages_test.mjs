@@ -179,7 +179,8 @@ await runTests({
     await page.waitForFunction('document.getElementById("result").dataset.digest');
     await press(page, '#start');
     await page.waitForFunction('document.getElementById("kept").dataset.run');
-    assert.equal(await page.evaluate('fetch(document.getElementById("kept").href).then((response) => response.status)'), 200);
+    await (await open(await page.evaluate('document.getElementById("kept").href'))).waitForSelector('#cards dd');
+    await page.bringToFront();
     const finished = await page.evaluate('document.getElementById("kept").dataset.run');
     await page.evaluate('{const text = document.getElementById("config"); text.value = text.value.replace(/"rounds": \\d+/, \'"rounds": 100000000\'); text.dispatchEvent(new Event("input"));}');
     await page.waitForFunction('document.getElementById("result").textContent.includes("the first")');

@@ -270,10 +270,9 @@ class Runs(Case):
         with tempfile.TemporaryDirectory() as folder:
             out = f"{folder}/run"
             self.assertLess(sm.run(config, out=out, on_round=stop).summary["rounds"], 30)
-            other = sm.TorchModel(normalised(), metrics={"nats": cross_entropy})
-            next(other.module.parameters()).detach().add_(1)
+            with_other_weights = {**network(normalised(), metrics={"nats": cross_entropy}), "rounds": 30}
             with self.assertRaisesRegex(sm.ConfigError, "config"):
-                sm.run(config, out=out, resume=True, set={"/task/model": other})
+                sm.run(with_other_weights, out=out, resume=True)
             resumed, complete = (sm.run(config, out=out, resume=True) for _ in range(2))
             opened = sm.open(out)
             stored = np.genfromtxt(f"{out}/rounds.csv", delimiter=",", names=True)
