@@ -40,6 +40,20 @@ class PrivateModel(DataCase):
             self.table(special)
             self.assertEqual(self.preparation(self.network(missing="fill")), usual, special)
 
+    def test_the_many_rows_of_one_patient_are_rare_too(self) -> None:
+        def table(special: str) -> None:
+            rows = [f"p{row},0,copd,{'ab'[row % 2]}" for row in range(48)]
+            self.write("rows.csv", "patient,flag,diagnosis,label", *[f"ill,{special},copd,a"] * 12, *rows)
+
+        table("0")
+        usual = self.preparation(self.network(group_column="patient"))
+        table("1")
+        self.assertEqual(self.preparation(self.network(group_column="patient")), usual)
+        rows = [f"p{row},,copd,{'ab'[row % 2]}" for row in range(48)]
+        self.write("rows.csv", "patient,load,diagnosis,label", *["ill,54321,copd,a"] * 12, *rows)
+        refusal = self.refusal(self.network(group_column="patient", missing="fill"))
+        self.assertIn('"load" has a value in fewer than 10 training groups', refusal)
+
     def test_public_statistics_show_the_rare_text_and_its_share(self) -> None:
         self.table("3,0,kuru")
         features = self.preparation(self.network(categories=[], public_statistics=True))["features"]

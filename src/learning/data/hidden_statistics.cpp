@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <set>
 #include <string_view>
 
 #include <fmt/core.h>
@@ -13,35 +14,40 @@
 namespace stakemine::learning {
 namespace {
 
-// What fewer training rows have is rare.
-constexpr std::size_t kMinCommonRows = 10;
+// What fewer holders have is rare. A *holder* is a group of training rows, such as a patient, or else a single row.
+constexpr std::size_t kMinCommonHolders = 10;
 
-// Returns the first values of a column that are not missing, at most `count`.
-std::vector<double> first_present_values(const Dataset& data, std::size_t column, std::size_t count) {
+std::size_t holder_of(const Dataset& data, std::size_t row) {
+  return data.groups.empty() ? row : data.groups[row];
+}
+
+// Returns one value of a column for each of the first `count` holders that have a wanted one.
+std::vector<double> values_of_holders(const Dataset& data, std::size_t column, std::size_t count, auto is_wanted) {
+  std::set<std::size_t> holders;
   std::vector<double> values;
-  for (std::size_t row = 0; row < data.train_count && values.size() < count; ++row)
-    if (const double value = data.features.row(row)[column]; !std::isnan(value)) values.push_back(value);
+  for (std::size_t row = 0; row < data.train_count && values.size() < count; ++row) {
+    const double value = data.features.row(row)[column];
+    if (is_wanted(value) && holders.insert(holder_of(data, row)).second) values.push_back(value);
+  }
   return values;
 }
 
-// Returns the value that most training rows have, if all other values together are rare.
+bool is_present_value(double value) {
+  return !std::isnan(value);
+}
+
+// Returns the value that most holders have, if all other values together are rare.
 std::optional<double> nearly_constant_value(const Dataset& data, std::size_t column) {
   // Such a value is the majority of this sample, and so its median.
-  std::vector<double> sample = first_present_values(data, column, 2 * kMinCommonRows - 1);
+  std::vector<double> sample = values_of_holders(data, column, 2 * kMinCommonHolders - 1, is_present_value);
   if (sample.empty()) return std::nullopt;
   std::ranges::sort(sample);
   const double median = sample[sample.size() / 2];
-  std::size_t equal = 0;
-  std::size_t others = 0;
-  for (std::size_t row = 0; row < data.train_count && others < kMinCommonRows; ++row) {
-    const double value = data.features.row(row)[column];
-    if (value == median) {
-      ++equal;
-    } else if (!std::isnan(value)) {
-      ++others;
-    }
-  }
-  if (others >= kMinCommonRows || others >= equal) return std::nullopt;
+  const auto is_other = [median](double value) { return is_present_value(value) && value != median; };
+  const auto is_equal = [median](double value) { return value == median; };
+  const std::size_t others = values_of_holders(data, column, kMinCommonHolders, is_other).size();
+  if (others == kMinCommonHolders) return std::nullopt;
+  if (others >= values_of_holders(data, column, kMinCommonHolders, is_equal).size()) return std::nullopt;
   return median;
 }
 
@@ -53,12 +59,14 @@ FeatureScale scale_of_equal_categories(std::size_t count) {
 }  // namespace
 
 std::optional<double> filling_without_rare_values(const Dataset& data, std::size_t column, const std::string& name) {
-  const std::size_t present = first_present_values(data, column, kMinCommonRows).size();
-  if (present < kMinCommonRows && 2 * present < data.train_count)
+  const auto is_any = [](double /*value*/) { return true; };
+  const std::size_t present = values_of_holders(data, column, kMinCommonHolders, is_present_value).size();
+  const std::size_t all = values_of_holders(data, column, 2 * kMinCommonHolders, is_any).size();
+  if (present < kMinCommonHolders && 2 * present < all)
     throw UserError(
-        fmt::format(R"({}: column "{}" has a value in fewer than {} training rows, and their mean would reveal them )"
+        fmt::format(R"({}: column "{}" has a value in fewer than {} training {}, and their mean would reveal them )"
                     R"(despite /privacy; add it to "ignore")",
-                    data.name, name, kMinCommonRows));
+                    data.name, name, kMinCommonHolders, data.groups.empty() ? "rows" : "groups"));
   return nearly_constant_value(data, column);
 }
 
