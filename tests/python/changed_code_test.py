@@ -102,6 +102,24 @@ class ChangedCode(unittest.TestCase):
             with self.subTest(pointer=pointer, end=end):
                 self.check_run(pointer, end)
 
+    def test_a_change_in_a_table_or_a_polynomial_counts(self) -> None:
+        objects = (
+            ("pandas.Series({'north': VALUE})", "w['north']"),
+            ("pandas.DataFrame({'site': ['a'], 'weight': [VALUE]})", "w.weight[0]"),
+            ("pandas.Series({'north' * VALUE: 1})", "len(w.index[0])"),
+            ("numpy.poly1d([VALUE])", "w(0)"),
+        )
+        for index, (made, used) in enumerate(objects):
+            text = f"import numpy, pandas\nw = {made}\ndef code(r): return r.updates.mean(0) * {used}"
+
+            def run(value: int, text: str = text, out: pathlib.Path = self.folder / str(index), **options: Any) -> Any:
+                return sm.run(NETWORK, set={"/aggregation": code_of(text, value)}, out=out, **options)
+
+            with self.subTest(made):
+                run(1)
+                self.resumed(lambda resume, run=run: run(1, resume=resume), is_repeated=False)
+                self.resumed(lambda resume, run=run: run(2, resume=resume), is_repeated=True)
+
     def test_the_files_that_the_old_work_has_written_are_kept(self) -> None:
         def run(value: int, **options: Any) -> sm.Run:
             return sm.run(NETWORK, set={"/task": code_of(WORK, value)}, out=self.folder / "run", **options)

@@ -132,6 +132,8 @@ def _content_of(value: Any, depth: int) -> Any:
         return value
     if isinstance(value, numpy.ndarray) and not value.dtype.hasobject:
         return value.shape, hashlib.sha256(value.flat[:_MAX_NUMBERS].tobytes()).digest()
+    if source.package_of(type(value)) in ("pandas", "numpy") and hasattr(type(value), "__array__"):
+        return _content_of_table(value, depth)
     if depth > 0 and isinstance(value, type):
         return _settings_of_class(value, depth)
     if depth == 0 or isinstance(value, (type, types.FunctionType)):
@@ -153,6 +155,14 @@ def _content_of(value: Any, depth: int) -> Any:
     if source.package_of(type(value)) == "sklearn" and hasattr(value, "get_params"):
         return type(value).__name__, _plain(value.get_params(deep=False), depth)
     return None
+
+
+def _content_of_table(table: Any, depth: int) -> Any:
+    """The cells and labels of a pandas object, a polynomial, or an array of objects."""
+    beginning = table.head(_MAX_NUMBERS) if hasattr(table, "head") else table
+    arrays = map(numpy.asarray, (beginning, *getattr(beginning, "axes", ())))
+    cells = (array.flat[:_MAX_ITEMS].tolist() if array.dtype.hasobject else array for array in arrays)
+    return numpy.shape(table), [_plain(part, depth) for part in cells]
 
 
 def _layer_of(layer: Any, depth: int) -> Any:
