@@ -218,6 +218,12 @@ class Comparisons(PageCase):
         data = self.compare(["run", self.config], ["--set", f"/task/data/path={self.other_table}"])
         self.assertEqual([run["directory"] for run in data["runs"]], ["folder-1/r", "folder-2/r"])
 
+    def test_configs_that_list_different_cells(self):
+        listing = self.add_config("listing.json", DATA | {"missing_texts": ["Quill?"]})
+        self.make("runs.html", "report", self.make("a", "run", self.config), self.make("b", "run", listing))
+        self.assert_shareable(3)
+        self.assertIn("/task/data/missing_texts", (self.project / "runs.html").read_text())
+
     def test_scaling_studies(self):
         words = ["scale", self.config, "--nodes=3,6", "--repetitions=1", "--threads=1"]
         self.compare(words, ["--no-advice", "--set", f"/task/data/path={self.other_table}"])

@@ -12,6 +12,7 @@
 #include "core/normal_path.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/page_data/page_json.hpp"
+#include "report/page_data/shared_page.hpp"
 #include "report/page_data/shares.hpp"
 #include "report/store/implied_defaults.hpp"
 #include "report/store/replacing.hpp"
@@ -34,7 +35,7 @@ constexpr std::size_t kRoundsOfAllRuns = 24'000, kLeastRoundsOfARun = 50, kMostR
 std::vector<ConfigDifference> differences_of(const std::vector<StoredRun>& runs) {
   std::vector<const config::Value*> configs;
   for (const StoredRun& run : runs) configs.push_back(&run.config);
-  return network_differences(configs);
+  return shareable_differences(configs);
 }
 
 std::string plain(const std::string& json) {

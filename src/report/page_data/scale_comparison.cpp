@@ -16,6 +16,7 @@
 #include "report/answer/choice.hpp"
 #include "report/answer/scale_curve.hpp"
 #include "report/page_data/page_json.hpp"
+#include "report/page_data/shared_page.hpp"
 #include "report/store/implied_defaults.hpp"
 #include "report/store/replacing.hpp"
 #include "report/store/stored_notes.hpp"
@@ -102,7 +103,7 @@ ResultTable table_of_settings(const std::vector<std::string>& names, const std::
   }
   std::vector<const config::Value*> all(configs.size());
   std::ranges::transform(configs, all.begin(), [](const config::Value& value) { return &value; });
-  std::vector<ConfigDifference> settings = network_differences(all);
+  std::vector<ConfigDifference> settings = shareable_differences(all);
   std::erase_if(settings, [](const ConfigDifference& difference) { return !difference.changes_results; });
   if (settings.size() > kMaxSettings) {
     table.caption = fmt::format("{} of {} settings that differ; `diff` lists all", kMaxSettings, settings.size());

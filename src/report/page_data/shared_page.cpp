@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/page_data/shared_page.hpp"
 
+#include "stakemine/config/changes.hpp"
 #include "stakemine/config/json.hpp"
 
 #include "config/own_json.hpp"
@@ -68,6 +69,17 @@ void lay_out_result_again(config::Value& data, PageSource source) {
 }
 
 }  // namespace
+
+std::vector<ConfigDifference> shareable_differences(const std::vector<const config::Value*>& configs) {
+  std::vector<ConfigDifference> differences = network_differences(configs);
+  for (ConfigDifference& difference : differences) {
+    const std::vector<std::string> tokens = config::pointer_tokens(difference.pointer);
+    if (std::ranges::find_first_of(tokens, kKeysOfCells) == tokens.end()) continue;
+    for (std::string& value : difference.values)
+      if (!value.empty()) value = config::to_json(kHiddenCell);
+  }
+  return differences;
+}
 
 std::string shareable_data(std::string_view json, PageSource source, PagePaths paths) {
   config::Value data = config::parse_own_json(json, "the data of the page");

@@ -4,14 +4,19 @@
 #pragma once
 
 #include "report/page_data/page_paths.hpp"
+#include "report/store/implied_defaults.hpp"
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace stakemine::report {
 
 /// Stored data may have any form, so their tables are not laid out again.
 enum class PageSource { computed, stored };
+
+/// Returns network_differences(), without the cells of learning data that configs list.
+[[nodiscard]] std::vector<ConfigDifference> shareable_differences(const std::vector<const config::Value*>& configs);
 
 /// Returns the data as they may stand in a page, without '<'.
 /// \param paths those that the member "config" of the data does not name.
