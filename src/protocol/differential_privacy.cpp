@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <limits>
 
 #include <fmt/core.h>
@@ -149,6 +150,8 @@ void DifferentialPrivacy::count_noise_shares(std::span<const MinerIndex> miners,
 }
 
 bool DifferentialPrivacy::has_leaked() const {
+  const std::vector<double>& earlier = setup_.earlier_divergences;
+  if (!earlier.empty() && std::isinf(earlier.front())) return true;  // The starting model has no bound.
   const auto* const channel = dynamic_cast<const SideChannel*>(&workload_);
   return channel != nullptr && channel->has_leaked();
 }

@@ -123,7 +123,9 @@ class ContinuedModels(BudgetCase):
         for earlier, reason in ((None, "these rows"), ({}, "these rows"), ({"unit": "miner", "budget": 1}, '"miner"')):
             self.train("first", earlier)
             self.assert_refused(self.start("run", {"budget": 9}, start_from="first"), reason)
-            self.train("second", {"noise_multiplier": 50}, start_from="first")
+            made = self.train("second", {"noise_multiplier": 50}, start_from="first")
+            self.assertEqual(made["epsilon"], self.train("plain", {})["epsilon"])  # Neither has a bound.
+            self.assertIn("no privacy is guaranteed, because the model", made["warnings"])
             self.assert_refused(self.start("run", {"budget": 9}, start_from="second"), "these rows")
 
     def test_a_model_of_other_data_leaves_the_whole_budget(self) -> None:

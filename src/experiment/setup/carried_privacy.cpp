@@ -85,6 +85,10 @@ std::string why_budget_is_spent(const Network& network, const protocol::PrivacyS
 
 }  // namespace
 
+bool has_unbounded_start(const Network& network) {
+  return !why_start_is_unbounded(network).empty();
+}
+
 bool has_uncounted_start(const Network& network) {
   const learning::StoredPrivacy* const earlier = earlier_account(network);
   return continued_task(network) != nullptr && (earlier == nullptr || !earlier->is_complete);
@@ -115,6 +119,8 @@ std::optional<protocol::PrivacySetup> continued_privacy_setup(const Network& net
       throw UserError(
           fmt::format("{}: /privacy/budget: nothing is left of {}, because the model of /task/start_from {}",
                       network.config.file, *budget, reason));
+  if (has_unbounded_start(network))
+    setup->earlier_divergences.assign(privacy::default_orders().size(), std::numeric_limits<double>::infinity());
   // The account is part of the key, because a run whose votes all fail uses its noise and leaves the model as it is.
   const std::array start{hash_numbers(task->first_parameters()), hash_numbers(setup->earlier_divergences)};
   setup->seed = hash_bytes(std::as_bytes(std::span{start}), network.config.seed);
@@ -124,7 +130,6 @@ std::optional<protocol::PrivacySetup> continued_privacy_setup(const Network& net
 std::optional<learning::StoredPrivacy> account_after(const Network& network, const NetworkRun& run) {
   const auto is_finite = [](double divergence) { return std::isfinite(divergence); };
   if (!run.privacy || !std::ranges::all_of(run.privacy->divergences, is_finite)) return std::nullopt;
-  if (!why_start_is_unbounded(network).empty()) return std::nullopt;
   learning::StoredPrivacy account{.unit = protected_unit(network.config),
                                   .divergences = run.privacy->divergences,
                                   .is_complete = !has_uncounted_start(network)};

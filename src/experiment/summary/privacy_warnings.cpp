@@ -98,6 +98,10 @@ void add_privacy_warnings(const Network& network, const NetworkRun& run, const p
   const protocol::PrivacyOutcome& lost = *run.privacy;
   if (!run.report.interrupted()) warn_of_clipped_weights(workload, warnings);
   warn_of_unclipped_attackers(network, warnings);
+  if (has_unbounded_start(network))
+    add_warning(warnings, "no_privacy",
+                "no privacy is guaranteed, because the model of /task/start_from was trained without an epsilon for "
+                "this unit of these data");
   if (!std::isfinite(lost.epsilon)) return;
   warn_of_readers_without_noise(network.config, warnings);
   warn_of_unused_budget(network, run, warnings);

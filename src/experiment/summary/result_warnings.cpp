@@ -198,7 +198,8 @@ class ResultWarnings {
   }
 
   void check_privacy(const PrivacyReport& privacy) {
-    if (std::isinf(privacy.epsilon) && judgement_.measure != Measure::time)
+    const bool has_named_cause = std::ranges::count(summary_.warning_kinds, "no_privacy") > 0;
+    if (std::isinf(privacy.epsilon) && judgement_.measure != Measure::time && !has_named_cause)
       warn_of("no_privacy", fmt::format("no privacy is guaranteed, because {}",
                                         privacy.noise_multiplier > 0 ? "the miners also send figures without noise"
                                                                      : "there is no noise"));
