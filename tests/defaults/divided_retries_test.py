@@ -158,6 +158,13 @@ class LargeOutages(unittest.TestCase):
         for deadline_s in (20, 25, 27.5, 30, 33, 35, 40):
             self.assertEqual(self.lost({"shards": 400}, {"cores": 8}, deadline_s, attempts=3), 0, deadline_s)
 
+    def test_a_share_near_the_deadline_follows_the_first_response(self):
+        # The missing shards need 40 s of the 47 s. At a slowdown of 1.25, only 47 / 1.25 of them fit.
+        task = {"shards": 50, "shard_work": "1 Gflop", "result_size": 0}
+        slow = {"slowdown": {"type": "share_of_rounds", "share": 1, "factor": 1.25}}
+        self.assertEqual(self.lost(task, {}, 47, attempts=1), 0)
+        self.assertAlmostEqual(self.lost(task, slow, 47, attempts=1), (40 - 37) / 50)
+
     def test_a_share_leaves_time_for_all_its_results(self):
         # Each of the four missing results needs 10 s of work, and 8.4 s on the link.
         for deadline_s in (19, 25, 30, 35):

@@ -63,7 +63,7 @@ class TreeWaits(unittest.TestCase):
         for work_s, is_slashed in ((19.5, False), (20.5, True)):
             result = run({"aggregators": 4}, {"speed": 1e9 / work_s}, 20, incentives={"slashing": {"downtime": 0.1}})
             self.assert_round(result, 1, 19 - 4 + 1)
-            self.assertEqual(result.column("miners", "stake_at_end")[-1] < 1, is_slashed)
+            self.assertEqual(result.summary["ledger"]["slashed"] > 0, is_slashed)
 
     def test_a_deadline_that_all_updates_meet_changes_no_time(self) -> None:
         for number in range(16):

@@ -57,7 +57,8 @@ class TimeLimits(Case):
     def test_the_wait_of_a_tree_survives_slower_machines(self):
         batch = {"type": "timing", "parameters": "1M", "step_time": "1 s"}
         self.scale({"rounds": 4, "task": batch, "miners": [{"count": 20}], "faults": CRASH,
-                    "protocol": {"deadline": "10 min"}, "exchange": {"type": "tree", "aggregators": 2},
+                    "protocol": {"deadline": "10 min"},
+                    "exchange": {"type": "tree", "aggregators": 2, "wait": "10 min"},
                     "aggregation": "coordinate_median"}, "20")
         self.assertIn("/exchange/wait", self.decided()["set"], self.said)
         slower = self.summary(self.decision(), "--set=/miners/0/background=0.25", "--set=/faults={}")
