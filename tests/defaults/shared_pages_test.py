@@ -219,7 +219,7 @@ class Comparisons(PageCase):
         self.assertEqual([run["directory"] for run in data["runs"]], ["folder-1/r", "folder-2/r"])
 
     def test_configs_that_list_different_cells(self):
-        listing = self.add_config("listing.json", DATA | {"missing_texts": ["Quill?"]})
+        listing = self.add_config("listing.json", DATA | {"missing": "drop_row", "missing_texts": ["Quill?"]})
         self.make("runs.html", "report", self.make("a", "run", self.config), self.make("b", "run", listing))
         self.assert_shareable(3)
         self.assertIn("/task/data/missing_texts", (self.project / "runs.html").read_text())

@@ -63,10 +63,10 @@ TEST_F(Collecting, LostShardsGoToMinersThatHaveResponded) {
   network_.setup.protocol.reassign = 2;
   run_.silent = {actor_of(2)};
   collect();
-  EXPECT_THAT(run_.asked, ElementsAre(4, 1));
+  EXPECT_THAT(run_.asked, ElementsAre(4, 3));
   EXPECT_EQ(*round_.record["reassigned_shards"], 30U);
   EXPECT_EQ(shards_of_updates(), kShards);
-  EXPECT_THAT(round_.plan.miner, ElementsAre(0, 1, 3, testing::AnyOf(0, 1, 3)));
+  EXPECT_THAT(round_.plan.miner, ElementsAre(0, 1, 3, 0, 1, 3));
 }
 
 TEST_F(Collecting, OnlyTheFirstCopyCounts) {
