@@ -24,7 +24,6 @@ ScaleDesign with_protection(Screening& screening, const ScaleDesign& design) {
 // Screens a base with these values. The result is empty if the size cannot be run, or if the design is illegal or has
 // another role.
 Screened screen_on_base(Screening& screening, const NamedValues& values, const StandardBase& base, DesignRole role) {
-  constexpr double kMaxCountedChanges = 3;
   SettingMenu* const menu = screening.menu(base.design.nodes);
   if (menu == nullptr) return {};
   const ScaleDesign protected_base = with_protection(screening, base.design);

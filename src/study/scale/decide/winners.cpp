@@ -4,6 +4,7 @@
 #include "stakemine/core/assert.hpp"
 
 #include "study/scale/decide/finalists.hpp"
+#include "study/scale/decide/standard_designs.hpp"
 
 #include <algorithm>
 #include <array>
@@ -41,12 +42,22 @@ Entrant entrant_of(Designs& designs, const Screened& finalist, double required_g
           .seeds_of_lap = designs.evaluator().seeds_of_lap(messages_of_run)};
 }
 
+// Lowers the required gains, so that no much slower rival wins only by having fewer changes. A winner later drops the
+// changes that it does not need.
+void cap_required_gains(std::span<Entrant> entrants) {
+  if (entrants.empty()) return;
+  const double least = std::ranges::min_element(entrants, {}, &Entrant::required_gain)->required_gain;
+  const double cap = least * std::pow(kGainPerChange, kMaxCountedChanges);
+  for (Entrant& entrant : entrants) entrant.required_gain = std::min(entrant.required_gain, cap);
+}
+
 // Returns the winner of a race. If it is vetoed, the race is repeated without it.
 std::optional<Screened> race_among(Designs& designs, std::vector<Screened> field, std::uint64_t rounds) {
   for (;;) {
     std::vector<Entrant> entrants;
     for (const Screened& finalist : field)
       entrants.push_back(entrant_of(designs, finalist, finalist.required_gain(), rounds));
+    cap_required_gains(entrants);
     const std::optional<std::size_t> winner = race(entrants, designs.scorer());
     if (!winner) return std::nullopt;
     if (!designs.is_vetoed(field[*winner].design)) return field[*winner];
