@@ -108,7 +108,7 @@ TEST_F(TrainingCommands, AModelOfAnEarlierReleaseGoesOn) {
 }
 
 TEST_F(TrainingCommands, ARunThatStopsSaysWhyAndSurvivesAKill) {
-  ASSERT_EQ(run("first", {"--rounds", "1"}).status, 0);
+  ASSERT_EQ(run("first", {"--rounds", "1", "--set", R"(/privacy={"clip": 1, "budget": 1})"}).status, 0);
   Words settings{"--checkpoint-every", "0"};
   for (const char* change : {"/stop_when=round >= 6", "/task/start_from=first", "/task/threshold=0.1",
                              R"(/task/class_weights={"1": 3})", "/task/training/clients_per_round=75 %",
