@@ -46,10 +46,7 @@ void DeliveryRecord::compare_with(const experiment::RunResult& result, Verdicts&
       expect(Invariant::in_order, seconds(answer->second) <= *round["virtual_time_s"] + 1e-9,
              "an update that arrived after the end of the round");
     }
-    const std::uint64_t updates = count(round, "results");
-    const bool has_single_updates = !sends_copies && count(round, "reassigned_shards") == 0;
-    expect(Invariant::shards_counted_once, has_single_updates ? updates == results : updates >= results,
-           "the number of updates is wrong");
+    expect(Invariant::shards_counted_once, results == count(round, "results"), "the number of updates is wrong");
     if (shard_bytes_)
       expect(Invariant::shards_counted_once,
              bytes == (count(round, "shards") - count(round, "lost_shards")) * *shard_bytes_,

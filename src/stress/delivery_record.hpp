@@ -30,7 +30,6 @@ class DeliveryRecord final : public engine::EventObserver {
   std::map<Key, std::uint64_t> assigned;  ///< delivered assignments and their sizes in bytes
   std::map<Key, VirtualTime> responses;   ///< delivered responses and their arrival times
   std::uint64_t doubled = 0;              ///< assignments and responses that arrived twice
-  bool sends_copies = false;              ///< whether a first response may have several updates
 
  private:
   std::optional<std::uint64_t> shard_bytes_;

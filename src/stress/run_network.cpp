@@ -105,7 +105,6 @@ void check_under_faults(experiment::ExperimentConfig config, double longest_roun
   const unsigned threads = std::max(2U, engine::worker_count(config.runtime.threads));
   config = with_random_faults(std::move(config), longest_round_s, seed);
   DeliveryRecord deliveries;
-  deliveries.sends_copies = config.protocol.replication.copies > 1;
   experiment::SimulateOptions recorded = options;
   recorded.events = &deliveries;
   CheckedHistory history;

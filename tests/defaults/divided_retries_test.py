@@ -108,14 +108,6 @@ class Retries(unittest.TestCase):
             miners = [{"count": 3, **machine}, {"name": "spot"}]
             self.assertEqual(retried_shards(run(48, miners, [crash("spot", 5)], deadline=100, reassign=1)), [12])
 
-    def test_results_counts_every_update_of_a_response(self) -> None:
-        miners = [{"name": "spot", "count": 4}, {}]
-        result = run(50, miners, [crash("spot", 5)], deadline=100, reassign=1)
-        self.assertEqual(result.column("rounds", "results"), [1 + 4])
-        self.assertEqual(
-            run(50, miners, [], replication={"copies": 2, "take": "majority"}).column("rounds", "results"), [10]
-        )
-
     def test_whole_assignments_go_to_the_survivors_in_turns(self) -> None:
         miners = [{"name": "spot", "count": 7}, {"stake": 1}, {"stake": 2}]
         result = run(100, miners, [crash("spot", 5)], deadline=600, reassign=1, whole_retries=True)

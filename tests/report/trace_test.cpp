@@ -30,7 +30,7 @@ constexpr const char* kFaulty =
   "miners": [{"name": "fast", "count": 6, "speed": "2 Gflop/s"}, {"name": "slow", "count": 6, "speed": "50 Mflop/s"}],
   "faults": {"loss": {"rate": "5 %"}, "churn": [{"type": "exponential", "up": "1 s", "down": "200 ms"}],
              "partitions": [{"from": "1 s", "until": "1.5 s", "groups": ["slow"]}]},
-  "protocol": {"deadline": "300 ms", "reassign": 1, "whole_retries": true}})";  // Each response has one update.
+  "protocol": {"deadline": "300 ms", "reassign": 1}})";
 
 struct Traced {
   experiment::RunResult result;

@@ -3,7 +3,6 @@
 
 #include "stakemine/protocol/model_workload.hpp"
 
-#include "experiment/config/check_tree.hpp"
 #include "experiment/summary/round_warnings.hpp"
 #include "experiment/summary/validator_warnings.hpp"
 #include "protocol/as_model_workload.hpp"
@@ -24,7 +23,7 @@ std::optional<consensus::RatingOptions> yuma_options_of(const ExperimentConfig& 
 
 std::string quorum_rounded_in_tree(const ExperimentConfig& config, const NetworkRun& run) {
   constexpr double kNotableExcess = 1.05;
-  if (!config.exchange.is_tree() || !reader_of_single_updates(config).empty()) return {};
+  if (!config.exchange.is_tree()) return {};
   double asked = 0, wanted = 0, taken = 0;
   for (const RoundRecord& round : run.rounds) {
     const auto participants = static_cast<std::uint64_t>(round["participants"].value_or(0));

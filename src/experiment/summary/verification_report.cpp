@@ -24,7 +24,7 @@ std::optional<VerificationReport> report_verification(const ExperimentConfig& co
   VerificationReport report;
   const protocol::ProtocolConfig& protocol = config.protocol;
   report.type = protocol.verification ? protocol.verification.name() : "majority of copies at once";
-  report.results = totals["results"].count();
+  report.results = totals["results"].count() * protocol.replication.copies;  // A response has all copies of its miner.
   report.wrong = totals["wrong_results"].count();
   report.caught = totals["wrong_caught"].count();
   report.accepted = totals["accepted_results"].count();
