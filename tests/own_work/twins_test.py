@@ -94,13 +94,16 @@ class Twins(InFolder):
             self.command(program, *words, "--resume")
             self.assertEqual(self.stored("summary")["digest"], digest)
 
-    def test_an_edited_script_does_not_resume(self) -> None:
+    def test_an_edited_script_is_computed_again(self) -> None:
         self.network(**LEARNING)
         script = Path(shutil.copy(PYTHON[1], self.folder))
         words = [sys.executable, script, "run", "network.json", "--set=/aggregation=twin", "--out=out"]
         self.call(*words)
+        digest = self.stored("summary")["digest"]
         script.write_text(script.read_text().replace("0.02", "0.03"))
-        self.assertIn("your script has changed", self.call(*words, "--resume", status=2))
+        self.call(*words, "--resume")
+        self.assertNotEqual(self.stored("summary")["digest"], digest)
+        self.assertEqual(json.loads((self.folder / "out.old-1" / "summary.json").read_text())["digest"], digest)
 
     def test_stress_finds_memory_that_is_not_saved(self) -> None:
         self.network(**LEARNING)
