@@ -388,13 +388,18 @@ void TreeNetwork::State::take_updates(const Pass& pass, HopTransfers& transfers)
       if (pass.level > 1) parents[child_indices[i]].has_lost_answer = transfers.starts[i] == kNever;
       continue;
     }
-    parent.updates += pass.level == 1 ? 1 : parents[child_indices[i]].updates;
-    (pass.level == 1 ? pass.arrivals[child_indices[i]] : parents[child_indices[i]].arrives) = transfers.arrivals[i];
-    if (pass.level == 1 && keeps_response_times)
-      response_times[child_indices[i]] = transfers.arrivals[i] - parent.received;
     ++taken;
-    if (pass.level == 1) own_hops[child_indices[i]].was_taken = true;
-    if (pass.level > 1) parents[child_indices[i]].taken = transfers.arrivals[i];
+    const std::uint32_t child = child_indices[i];
+    if (pass.level == 1) {
+      ++parent.updates;
+      pass.arrivals[child] = transfers.arrivals[i];
+      if (keeps_response_times) response_times[child] = transfers.arrivals[i] - parent.received;
+      own_hops[child].was_taken = true;
+    } else {
+      parent.updates += parents[child].updates;
+      parents[child].arrives = transfers.arrivals[i];
+      parents[child].taken = transfers.arrivals[i];
+    }
   }
   parent.missing = wanted - taken;
   if (taken > 0 || pass.level == shape.levels())

@@ -47,7 +47,8 @@ Round Releases::order_update(MinerIndex miner) {
 
 // Each release gets new noise and new batches of records, as the accounting assumes.
 ReleaseDraws Releases::draws_of(MinerIndex miner) const {
-  STAKEMINE_ASSERT(setup_.is_asynchronous || made_in_[miner] == round_, "there is no noise without a release");
+  const bool has_release = setup_.is_asynchronous || made_in_[miner] == round_;
+  STAKEMINE_ASSERT(has_release, "there is no noise without a release");
   return ReleaseDraws::of(setup_.seed, miner, made_in_[miner]);
 }
 

@@ -297,6 +297,24 @@ bool is_unfinished_study(const std::filesystem::path& folder) {
   return has_journal(folder) && path_exists(manifest) && read_manifest(manifest).finished.empty();
 }
 
+std::filesystem::path write_page_of_one_folder(const StoredPageOptions& options,
+                                               const std::function<void(const std::string&)>& notify) {
+  if (!options.out.empty())
+    throw UserError("--out: expected several folders; the page of a single run or study is always in its folder");
+  for (const std::string& line : notes_on_folder(options.folders.front())) notify(line);
+  const FolderPage page{options.folders.front(), notify};
+  const config::FileStamp before = config::FileStamp::of(page.path());
+  page.write();
+  const bool is_kept = config::FileStamp::of(page.path()) == before;
+  if (is_kept) page.clean_kept_page();
+  if (options.runs_scripts && is_kept)
+    notify(
+        fmt::format("warning: {}: cannot be drawn again, so --figures runs the scripts that are stored in it, and "
+                    "for root without a sandbox; repeat the study if somebody else has made it",
+                    page.path().string()));
+  return page.path();
+}
+
 }  // namespace
 
 FileTexts files_from_journal(const std::filesystem::path& folder,
@@ -318,22 +336,7 @@ std::filesystem::path write_stored_page(const StoredPageOptions& options) {
     if (options.notify) options.notify(line);
   };
   if (options.folders.empty()) throw UserError("report: expected at least one folder with results");
-  if (options.folders.size() == 1) {
-    if (!options.out.empty())
-      throw UserError("--out: expected several folders; the page of a single run or study is always in its folder");
-    for (const std::string& line : notes_on_folder(options.folders.front())) notify(line);
-    const FolderPage page{options.folders.front(), notify};
-    const config::FileStamp before = config::FileStamp::of(page.path());
-    page.write();
-    const bool is_kept = config::FileStamp::of(page.path()) == before;
-    if (is_kept) page.clean_kept_page();
-    if (options.runs_scripts && is_kept)
-      notify(
-          fmt::format("warning: {}: cannot be drawn again, so --figures runs the scripts that are stored in it, and "
-                      "for root without a sandbox; repeat the study if somebody else has made it",
-                      page.path().string()));
-    return page.path();
-  }
+  if (options.folders.size() == 1) return write_page_of_one_folder(options, notify);
   const bool are_scaling_studies = std::ranges::any_of(options.folders, holds_scaling_study);
   const bool are_stress_tests = std::ranges::any_of(options.folders, is_stress_directory);
   std::vector<StoredRun> runs;

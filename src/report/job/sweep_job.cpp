@@ -226,6 +226,17 @@ std::vector<study::TrialRecord> failed_records(const study::Sweep& sweep, const 
   return failed;
 }
 
+double memory_limit_of_sweep(const study::Sweep& sweep, const SweepOptions& how) {
+  if (how.make_cell) return usable_memory_bytes();
+  return memory_limit_of_study(sweep.config(sweep.valid_cell()));
+}
+
+// The record of a skipped cell says why the config refuses it.
+study::StudyOptions::Failures treatment_of_failures(const study::SweepConfig& definition, const SweepOptions& how) {
+  if (definition.has_goal() && !how.make_cell) return study::StudyOptions::Failures::record;
+  return how.failures;
+}
+
 }  // namespace
 
 std::vector<std::string> usual_metrics() {
@@ -346,8 +357,10 @@ SweepJobResult SweepJob::run(std::stop_token stop) try {
   StudyDestination destination{FolderKind::sweep, std::filesystem::path{definition.file}.stem().string(), {}};
   if (options_.out && options_.start == StudyStart::replace) destination.files = files_of_cells(sweep_);
   if (how_.part) check_names_of_cells(kept_runs_);
+  const bool resumes = options_.out && options_.start == StudyStart::resume;
+  const bool keeps_runs = definition.keep_runs != study::KeepRuns::none;
   bool is_extended = false;
-  if (options_.out && options_.start == StudyStart::resume)
+  if (resumes)
     destination.prepare = [&](const StudyDirectory& folder, const std::vector<NamedHash>& identity) {
       is_extended = extend_stored_sweep(folder, sweep_, how_, identity);
     };
@@ -362,26 +375,24 @@ SweepJobResult SweepJob::run(std::stop_token stop) try {
     if (how_.part || is_extended || !directory.has("sweep.json"))
       write_definition(directory, sweep_, session.manifest());
   }
-  const bool keeps_runs_here = !how_.part && definition.keep_runs != study::KeepRuns::none;
+  const bool keeps_runs_here = !how_.part && keeps_runs;
   const study::Meter meter =
       meter_of(definition, metrics_, how_, keeps_runs_here ? session.shared_folder() : kept_runs_, session.manifest());
   sweep_.measure_by(keeps_curves(sweep_) ? with_curves(meter) : meter);
 
   study::StudyOptions trials;
   trials.threads = how_.threads;
-  trials.memory_limit_bytes =
-      how_.make_cell ? usable_memory_bytes() : memory_limit_of_study(sweep_.config(sweep_.valid_cell()));
+  trials.memory_limit_bytes = memory_limit_of_sweep(sweep_, how_);
   trials.stop = std::move(stop);
   trials.target_accuracy = definition.target;
-  trials.asks_only_times = definition.keep_runs == study::KeepRuns::none && are_only_times(definition.metrics);
+  trials.asks_only_times = !keeps_runs && are_only_times(definition.metrics);
   trials.keeps_rounds = !how_.figures.empty();
   trials.inputs = &inputs_;
   trials.part = how_.part.value_or(study::Part{});
-  if (options_.out && options_.start == StudyStart::resume && definition.keep_runs != study::KeepRuns::none)
-    copy_edited_files_of_repeated_runs(sweep_, session.journal(), trials.part,
-                                       how_.part ? kept_runs_ : directory.path(), options_.notify);
-  // The record of a skipped cell says why the config refuses it.
-  trials.failures = definition.has_goal() && !how_.make_cell ? study::StudyOptions::Failures::record : how_.failures;
+  const std::filesystem::path folder_of_runs = how_.part ? kept_runs_ : directory.path();
+  if (resumes && keeps_runs)
+    copy_edited_files_of_repeated_runs(sweep_, session.journal(), trials.part, folder_of_runs, options_.notify);
+  trials.failures = treatment_of_failures(definition, how_);
   TrialCallback counter =
       run_counter(options_, runs_of_part(sweep_, trials.part), records_of_grid(sweep_, session.journal()).size());
   trials.observer = &counter;
