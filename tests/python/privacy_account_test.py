@@ -93,11 +93,11 @@ class StartingModels(unittest.TestCase):
         second = run(privacy, training=training, start_from=self.first)
         self.assertNotEqual(first.rounds.participants.tolist(), second.rounds.participants.tolist())
 
-    def test_without_an_account_get_a_warning_in_all_later_runs(self):
+    def test_without_an_account_leave_all_later_runs_without_a_guarantee(self):
         for earlier in (None, {"unit": "miner", "clip": 1, "budget": 1}):
             run(earlier, self.first)
             for made in (run(NOISY, self.second, start_from=self.first), run(NOISY, start_from=self.second)):
-                self.assertIn("epsilon does not count all", warnings_of(made))
+                self.assertIn("no privacy is guaranteed, because the model", warnings_of(made))
 
     def test_with_a_damaged_account_are_refused(self):
         run(SECURE, self.first)
