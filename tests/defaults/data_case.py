@@ -14,8 +14,10 @@ NO_BASELINES = {"attack_baselines": False, "privacy_costs": False}
 
 
 class DataCase(unittest.TestCase):
+    parent_of_scratch = None
+
     def setUp(self):
-        scratch = tempfile.TemporaryDirectory()
+        scratch = tempfile.TemporaryDirectory(dir=self.parent_of_scratch)
         self.addCleanup(scratch.cleanup)
         self.folder = Path(scratch.name)
         self.runs = 0

@@ -19,6 +19,8 @@ def mode_of(path: Path) -> int:
 
 
 class PrivateResults(DataCase):
+    parent_of_scratch = "/tmp"  # Other users cannot reach the temporary folder of the suite.
+
     def setUp(self) -> None:
         super().setUp()
         self.addCleanup(os.umask, os.umask(0o022))
