@@ -30,7 +30,7 @@ struct Interpreter {
   return only;
 }
 
-/// The hashes of the Python code of a job: those that its caller has given, or else those of the running script.
+/// Returns the hashes of a job's Python code: those that its caller has given, or else those of the running script.
 [[nodiscard]] inline const std::vector<std::string>& python_code_of_job(const std::vector<std::string>& given) {
   return given.empty() ? interpreter().python_code : given;
 }

@@ -16,7 +16,7 @@
 
 namespace stakemine::protocol {
 
-/// The loss that the budget of this setup limits.
+/// Returns the privacy loss that the budget of this setup limits.
 [[nodiscard]] privacy::BudgetedLoss budgeted_loss(const PrivacySetup& setup);
 /// The least noise multiplier that keeps the budget if each miner adds all the noise to each of so many updates.
 [[nodiscard]] double noise_of_single_updates(const PrivacySetup& setup, Round updates);
@@ -56,6 +56,7 @@ class DifferentialPrivacy {
 
  private:
   [[nodiscard]] std::vector<double> current_amounts() const;
+  /// Whether no epsilon bounds the loss, because of the starting model or of figures that were sent without noise.
   [[nodiscard]] bool has_leaked() const;
   [[nodiscard]] double budgeted_epsilon_after_next_round() const;
   void report_group(PrivacyOutcome& outcome) const;

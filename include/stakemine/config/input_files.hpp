@@ -26,7 +26,7 @@ class InputFiles {
   /// The hashes in ascending order of the names.
   [[nodiscard]] std::vector<NamedHash> hashes() const;
 
-  /// Who may read the results that are made from these inputs. It is everybody until it is narrowed.
+  /// Returns who may read the results of these inputs. That is everybody, until narrow_audience() is called.
   [[nodiscard]] const Audience& audience() const { return audience_; }
   void narrow_audience(const Audience& audience) { audience_.narrow_to(audience); }
 

@@ -6,21 +6,21 @@
 
 namespace stakemine {
 
-/// Who may read something besides its owner: everybody, one group, or nobody. An audience only takes rights away, so
-/// the umask still applies. It is enough to close a folder, because that hides all files in it.
+/// Says who may read a file besides its owner: everybody, one group, or nobody. An audience only takes rights away,
+/// so the umask still applies. It is enough to close a folder, because that hides all files in it.
 class Audience {
  public:
-  /// Everybody.
+  /// Admits everybody.
   Audience() = default;
-  /// Those who can read `source` by its mode, its access control list, and all folders above it. Symbolic links are
-  /// followed. A pipe, and a path that cannot be examined, give nobody.
+  /// Returns those who can read `source` by its mode, its access control list, and all folders above it. Symbolic links
+  /// are followed. A pipe, and a path that cannot be examined, give nobody.
   [[nodiscard]] static Audience of(const std::filesystem::path& source);
 
   [[nodiscard]] bool is_everybody() const { return kind_ == Kind::everybody; }
   /// Keeps only those who also belong to `other`.
   void narrow_to(const Audience& other);
 
-  /// The part of `mode` with which a new file or folder at `path` admits only this audience.
+  /// Returns the part of `mode` with which a new file or folder at `path` admits only this audience.
   [[nodiscard]] unsigned mode_for_new(const std::filesystem::path& path, unsigned mode) const;
   /// Takes the rights of all others from a folder, if it exists. \throws UserError if its mode cannot be changed.
   void close_folder(const std::filesystem::path& folder) const;

@@ -55,7 +55,7 @@ struct MissingInColumn {
   static const config::ObjectDescription& description();
 };
 
-/// The texts of a column that become features, whether the rows have them or not.
+/// Lists the texts of a column that become features, whether the rows have them or not.
 struct ColumnCategories {
   std::string column;
   std::vector<std::string> texts;

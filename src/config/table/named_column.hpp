@@ -21,7 +21,7 @@ namespace stakemine::config {
 [[nodiscard]] std::optional<std::string> column_named_like(const TableReader& table, std::string_view key,
                                                            Dimension dimension);
 
-/// A column whose name suggests a key of a table of nodes, as "Total Stake" suggests "stake".
+/// Describes a column whose name suggests a key of a table of nodes, as "Total Stake" suggests "stake".
 struct SimilarColumn {
   std::string_view key;
   std::string name;

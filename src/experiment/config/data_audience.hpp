@@ -7,8 +7,8 @@
 
 namespace stakemine::experiment {
 
-/// Those who can read all files of the task's data, and the model that it starts from. Data without files, such as
-/// generated rows, are public.
+/// Returns those who can read all files of the task's data, and the model that it starts from. Data without files, such
+/// as generated rows, are public.
 [[nodiscard]] Audience audience_of_data(const ExperimentConfig& config);
 
 }  // namespace stakemine::experiment

@@ -31,8 +31,8 @@ struct NodeTable {
   // Not fields of the document:
   std::uint64_t rows = 0;                      ///< that are taken; each counts as often as `count_column` says
   std::vector<std::string> names{}, places{};  ///< [rows], or empty
-  /// The fields of the group that follow from the table, as JSON. A resolved config omits them while they have these
-  /// values, so that a change of the table in it has its effect.
+  /// Holds, as JSON, the fields that the group leaves to the table: those that were read from it, and those that keep
+  /// their defaults. A resolved config omits them while they have these values, so that a change of the table works.
   std::map<std::string, std::string> derived{};
 
   static const config::ObjectDescription& description();

@@ -7,7 +7,7 @@
 
 namespace stakemine::learning {
 
-/// The options of a source that reads tables; null for other sources.
+/// Returns the options of a source that reads tables, and null for other sources.
 [[nodiscard]] inline const CsvSource::Options* table_options(const config::Choice<DataSource>& source) {
   if (const auto* const one_file = source.options_as<CsvSource::Options>()) return one_file;
   return source.options_as<CsvFilesSource::Options>();

@@ -14,7 +14,8 @@
 namespace stakemine::learning {
 namespace {
 
-// What fewer holders have is rare. A *holder* is a group of training rows, such as a patient, or else a single row.
+// A value counts as rare if fewer holders than this have it. A *holder* is a group of training rows, such as a patient.
+// Without groups, each row is a holder.
 constexpr std::size_t kMinCommonHolders = 10;
 
 std::size_t holder_of(const Dataset& data, std::size_t row) {

@@ -65,7 +65,7 @@ class ChunkSizer {
   [[noreturn]] void refuse_unsent(std::uint64_t shards) const;
 
  private:
-  /// How long a worker waits after the last result, and its index.
+  /// Pairs the time that a worker waits after the last result with the index of that worker.
   using JoinWait = std::pair<Duration, WorkerIndex>;
 
   /// The number of cores that compute one chunk of the worker.

@@ -13,7 +13,7 @@
 
 namespace stakemine::report {
 
-/// The position of the quote that ends the string whose first quote is at `begin`, or else the end of the text.
+/// Returns the position of the quote that ends the string which opens at `begin`, or else the end of the text.
 [[nodiscard]] std::size_t end_of_json_string(std::string_view json, std::size_t begin);
 
 /// Whether a path is absolute, or names a folder after "~" or "..". A path below the working directory does not.

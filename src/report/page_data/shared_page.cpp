@@ -20,7 +20,7 @@ namespace {
 constexpr std::array<std::string_view, 2> kKeysOfCells{"missing_texts", "texts"};
 constexpr std::string_view kHiddenCell = "(not shown)";
 
-// The position of the bracket that ends a list of texts, or the end of a config that is cut off.
+// Returns the position of the bracket that ends a list of texts, or the end of a config that is cut off.
 std::size_t end_of_text_list(std::string_view text, std::size_t begin) {
   std::size_t end = text.find_first_of("\"]", begin);
   while (end < text.size() && text[end] == '"') end = text.find_first_of("\"]", end_of_json_string(text, end) + 1);
