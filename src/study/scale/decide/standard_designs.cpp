@@ -5,7 +5,6 @@
 #include "study/scale/decide/starts.hpp"
 
 #include <algorithm>
-#include <cmath>
 
 namespace stakemine::study {
 namespace {
@@ -26,16 +25,9 @@ ScaleDesign with_protection(Screening& screening, const ScaleDesign& design) {
 Screened screen_on_base(Screening& screening, const NamedValues& values, const StandardBase& base, DesignRole role) {
   SettingMenu* const menu = screening.menu(base.design.nodes);
   if (menu == nullptr) return {};
-  const ScaleDesign protected_base = with_protection(screening, base.design);
-  const std::optional<ScaleDesign> design = menu->with(protected_base, values);
+  const std::optional<ScaleDesign> design = menu->with(with_protection(screening, base.design), values);
   if (!design || menu->apply(*design).role != role) return {};
   Screened result = screening.screen(*design, base.start);
-
-  // Cap the penalty at that of the base and three changes, so that no slower rival wins only by having fewer changes.
-  // A winner later drops the changes that it does not need.
-  const double required_gain_of_base = menu->required_gain(protected_base, base.start);
-  const double max_required_gain = required_gain_of_base * std::pow(kGainPerChange, kMaxCountedChanges);
-  result.penalised_time = std::min(result.penalised_time, result.effective_time * max_required_gain);
 
   // Add the penalty of the start itself, so that bases with different starts can be compared.
   result.penalised_time *= required_gain_of_start(base.start);

@@ -16,9 +16,6 @@
 
 namespace stakemine::study {
 
-/// A finalist pays the penalty of at most so many changes more than its simplest rival.
-inline constexpr double kMaxCountedChanges = 3;
-
 /// Holds a design to which the standard settings are added.
 struct StandardBase {
   ScaleDesign design;

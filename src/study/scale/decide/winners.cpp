@@ -4,7 +4,6 @@
 #include "stakemine/core/assert.hpp"
 
 #include "study/scale/decide/finalists.hpp"
-#include "study/scale/decide/standard_designs.hpp"
 
 #include <algorithm>
 #include <array>
@@ -45,6 +44,7 @@ Entrant entrant_of(Designs& designs, const Screened& finalist, double required_g
 // Lowers the required gains, so that no much slower rival wins only by having fewer changes. A winner later drops the
 // changes that it does not need.
 void cap_required_gains(std::span<Entrant> entrants) {
+  constexpr double kMaxCountedChanges = 3;  // An entrant pays for at most so many more than its simplest rival.
   if (entrants.empty()) return;
   const double least = std::ranges::min_element(entrants, {}, &Entrant::required_gain)->required_gain;
   const double cap = least * std::pow(kGainPerChange, kMaxCountedChanges);
