@@ -46,30 +46,31 @@ class TreeWaits(unittest.TestCase):
         self.assertAlmostEqual(result.summary["round_s"], round_s, delta=0.001)
 
     def test_a_dead_miner_loses_only_its_own_work(self) -> None:
-        # The cutoff leaves 5 % of the deadline, and 4 s for four sums. Only one sum is sent then.
-        self.assert_round(run({"aggregators": 4}, {}, 20, faults=DEAD), 1, 19 - 4 + 1)
+        # The cutoff leaves 2 % of the deadline, and 4 s for four sums. Only one sum is sent then.
+        self.assert_round(run({"aggregators": 4}, {}, 20, faults=DEAD), 1, 19.6 - 4 + 1)
 
     def test_every_level_forwards_in_time(self) -> None:
-        # The lowest of three levels forwards 5 % of the deadline before the 2 s of the two highest sums.
-        self.assert_round(run({"fan_in": 2}, {}, 20, faults=DEAD), 1, 19 - 2 + 1)
+        # The lowest of three levels forwards 2 % of the deadline before the 2 s of the two highest sums.
+        self.assert_round(run({"fan_in": 2}, {}, 20, faults=DEAD), 1, 19.6 - 2 + 1)
 
-    def test_an_aggregator_waits_for_the_update_that_completes_its_sum(self) -> None:
-        self.assert_round(run({"aggregators": 4}, {"speed": 1e9 / 18.5}, 20), 0, 18.5 + 1)
+    def test_an_aggregator_cannot_tell_a_slow_miner_from_a_dead_one(self) -> None:
+        self.assert_round(run({"aggregators": 4}, {"speed": 1e9 / 15.5}, 20), 0, 15.5 + 1)
+        self.assert_round(run({"aggregators": 4}, {"speed": 1e9 / 15.7}, 20), 1, 19.6 - 4 + 1)
 
-    def test_a_deadline_without_room_for_the_margin_loses_no_more(self) -> None:
-        self.assert_round(run({"aggregators": 4}, {}, 5.1, faults=DEAD), 1, 1 + 4)
+    def test_an_aggregator_without_any_update_waits_on(self) -> None:
+        self.assert_round(run({"aggregators": 4}, {}, 5.1), 0, 1 + 4)
 
     def test_only_a_miner_that_misses_the_deadline_is_blamed(self) -> None:
         for work_s, is_slashed in ((19.5, False), (20.5, True)):
             result = run({"aggregators": 4}, {"speed": 1e9 / work_s}, 20, incentives={"slashing": {"downtime": 0.1}})
-            self.assert_round(result, 1, 19 - 4 + 1)
+            self.assert_round(result, 1, 19.6 - 4 + 1)
             self.assertEqual(result.summary["ledger"]["slashed"] > 0, is_slashed)
 
-    def test_a_deadline_that_all_updates_meet_changes_no_time(self) -> None:
+    def test_a_deadline_of_twice_the_round_changes_no_time(self) -> None:
         for number in range(16):
             config = healthy_network(number)
             round_s = WholeRun(PROGRAM, config).summary["round_s"]
-            config["protocol"]["deadline"] = 1.001 * round_s
+            config["protocol"]["deadline"] = 2 * round_s
             with self.subTest(config=config):
                 summary = WholeRun(PROGRAM, config).summary
                 self.assertEqual((summary["round_s"], summary.get("lost_share", 0)), (round_s, 0))

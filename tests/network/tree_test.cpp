@@ -159,8 +159,7 @@ class RandomTree {
     options.latency_s = between(1e-3, 0.05);
     setup.hub = {.upload_bps = between(2e6, 1e8), .download_bps = between(2e6, 1e8)};
     if (one_in(2)) setup.deadline = duration_from_seconds(between(2, 10));
-    // The plain version cannot look ahead, as an aggregator without a `wait` does.
-    if (setup.deadline && !options.wait_s) options.wait_s = seconds(*setup.deadline);
+    plain_.has_cutoffs = setup.deadline && !options.wait_s;
     if (one_in(3)) quorum_ = between(0.4, 1);
     setup.required = [this](std::uint64_t count) {
       return static_cast<std::uint64_t>(std::ceil(quorum_ * static_cast<double>(count)));

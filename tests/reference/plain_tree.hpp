@@ -34,6 +34,7 @@ struct PlainTree {
   std::vector<std::vector<long double>> latency, limit;  ///< between regions
   std::vector<long double> uplink, downlink;             ///< of the regions; kNoTime: unlimited
   std::uint64_t model_bytes = 0, update_bytes = 0, result_bytes = 0;
+  bool has_cutoffs = false;  ///< aggregators forward in time for the deadline
 };
 
 class PlainRound {
@@ -44,6 +45,7 @@ class PlainRound {
     for (std::size_t region = 0; region < tree.uplink.size(); ++region)
       capacities_.insert(capacities_.end(), {tree.uplink[region], tree.downlink[region]});
     deadline_ = start + tree.nodes[0].wait;
+    if (tree.has_cutoffs) set_cutoffs();
     receive_message(0);
     while (step()) {
     }
@@ -66,6 +68,7 @@ class PlainRound {
     bool waits = false;
     std::size_t asked = 0, answered = 0;
     long double gives_up = kNoTime, fails = kNoTime;
+    long double cutoff = kNoTime;  // It forwards its sum then, if it has an update.
     std::vector<std::size_t> updates;
   };
 
@@ -81,7 +84,7 @@ class PlainRound {
     return message.from != 0 && tree_.nodes[message.from].parent == message.to;
   }
 
-  void send(std::size_t from, std::size_t to, std::uint64_t size, std::vector<std::size_t> updates, long double at) {
+  [[nodiscard]] FluidTask flow_of(std::size_t from, std::size_t to, std::uint64_t size, long double at) const {
     const PlainNode &a = tree_.nodes[from], &b = tree_.nodes[to];
     const long double latency = a.latency + b.latency + tree_.latency[a.region][b.region];
     FluidTask flow{.start = at + latency,
@@ -92,9 +95,38 @@ class PlainRound {
     const std::size_t borders = 2 * tree_.nodes.size();
     if (a.region != b.region)
       flow.uses.insert(flow.uses.end(), {{borders + 2 * a.region, 1}, {borders + 2 * b.region + 1, 1}});
+    return flow;
+  }
+
+  // Returns the aggregators with participants that are so many hops below the coordinator.
+  [[nodiscard]] std::vector<std::size_t> aggregators_at(std::size_t depth) const {
+    std::vector<std::size_t> found;
+    for (std::size_t node = 1; node < tree_.nodes.size(); ++node) {
+      std::size_t hops = 0;
+      for (std::size_t above = node; above != 0; above = tree_.nodes[above].parent) ++hops;
+      if (hops == depth && !tree_.nodes[node].is_miner && !participants_below(node).empty()) found.push_back(node);
+    }
+    return found;
+  }
+
+  // Leaves 2 % of the deadline, and for each level the time in which all its sums arrive if they leave together.
+  void set_cutoffs() {
+    std::size_t levels = 0;
+    while (!aggregators_at(levels + 1).empty()) ++levels;
+    long double cutoff = deadline_;
+    for (std::size_t depth = 1; depth <= levels; ++depth) {
+      std::vector<FluidTask> sums;
+      for (const std::size_t node : aggregators_at(depth))
+        sums.push_back(flow_of(node, tree_.nodes[node].parent, tree_.result_bytes, 0));
+      cutoff -= std::ranges::max(finish_times(sums, capacities_)) + 0.02L * tree_.nodes[0].wait / levels;
+      for (const std::size_t node : aggregators_at(depth)) states_[node].cutoff = cutoff;
+    }
+  }
+
+  void send(std::size_t from, std::size_t to, std::uint64_t size, std::vector<std::size_t> updates, long double at) {
     sent_bytes += size;
     if (to == 0) sent_bytes_to_hub += size;
-    in_transit_.push_back({from, to, size, std::move(updates), flow});
+    in_transit_.push_back({from, to, size, std::move(updates), flow_of(from, to, size, at)});
   }
 
   void receive_message(std::size_t index) {
@@ -124,6 +156,7 @@ class PlainRound {
     bytes += message.bytes;
     State& state = states_[message.to];
     ++messages;
+    if (now_ < state.cutoff) state.gives_up = std::min(state.gives_up, state.cutoff);
     state.updates.insert(state.updates.end(), message.updates.begin(), message.updates.end());
     if (message.to == 0) {
       bytes_to_hub += message.bytes;

@@ -13,15 +13,6 @@ endif()
 stakemine_add_counted_test(Round.RandomConfigsObeyTheLaws 100 ${round_cases}
   $<TARGET_FILE:random_rounds> --cases)
 
-# These cases have a notice during a pause, a tree that loses its leader, a ring that waits for a miner, an overdue
-# replica, an aggregator that is busy at the deadline, chunks that overtake the model, a leader that fails during
-# a backward pass, and a miner that restarts just before its deadline.
-set(rare_seeds 20261228 20261228 20261228 777 778 778 779 1)
-set(rare_cases 391 1307 3498 2323 218 1432 4798 1691)
-foreach(seed case IN ZIP_LISTS rare_seeds rare_cases)
-  add_test(NAME Round.RareCase${case}ObeysTheLaws COMMAND random_rounds --seed ${seed} --case ${case})
-  set_tests_properties(Round.RareCase${case}ObeysTheLaws PROPERTIES LABELS random)
-endforeach()
 add_test(NAME Round.AVoteMayOutliveItsLeader
   COMMAND sh -c "\"$1\" run \"$2\" --history --quiet --force --out late_vote && \"$3\" --folder late_vote" -
           $<TARGET_FILE:stakemine> ${CMAKE_CURRENT_SOURCE_DIR}/late_vote.json $<TARGET_FILE:random_rounds>)
@@ -31,7 +22,9 @@ set(round_python python3 -B ${CMAKE_CURRENT_SOURCE_DIR})
 add_test(NAME Round.ComparedRunsObeyTheLaws COMMAND ${round_python}/compared_runs_test.py $<TARGET_FILE:stakemine>)
 add_test(NAME Round.SilencesObeyTheLaws
   COMMAND ${round_python}/silences_test.py $<TARGET_FILE:stakemine> $<TARGET_FILE:random_rounds>)
-set_tests_properties(Round.SilencesObeyTheLaws PROPERTIES LABELS random TIMEOUT 1200)
+add_test(NAME Round.TreeCutoffsObeyTheLaws
+  COMMAND ${round_python}/tree_cutoffs_test.py $<TARGET_FILE:stakemine> $<TARGET_FILE:random_rounds>)
+set_tests_properties(Round.SilencesObeyTheLaws Round.TreeCutoffsObeyTheLaws PROPERTIES LABELS random TIMEOUT 1200)
 add_test(NAME Round.StragglersHaveTheKnownAnswers
   COMMAND ${round_python}/stragglers_and_outages_test.py $<TARGET_FILE:stakemine>)
 

@@ -243,9 +243,7 @@ def config_of(network: Network) -> dict[str, Any]:
         config["protocol"] |= {"mode": "asynchronous", "asynchronous": {"buffer": network.buffer}}
     if network.way == "tree":
         link = network.levels[0][0]
-        # The reference cannot look ahead, as an aggregator without a `wait` does.
-        wait_s = min(network.wait_s, network.deadline_s)
-        options = finite(bandwidth=link.bandwidth_bps, latency=link.latency_s, wait=wait_s)
+        options = finite(bandwidth=link.bandwidth_bps, latency=link.latency_s, wait=network.wait_s)
         config["exchange"] = {"type": "tree", "fan_in": network.fan_in, **options}
     if network.way == "ring":
         del config["allocation"]

@@ -209,6 +209,7 @@ PLANTED = FEW_PLANTED | {
     | {"rounds": 40}
     | protocol(deadline=2, dispatch={}),
     "missed their aggregator's wait": PLAIN | miners(speed=1e7) | tree(wait=2),
+    "missed their aggregator's cutoff": PLAIN | miners(3, speed=1e7) | tree() | protocol(deadline=9),
     "still on their way": PLAIN | tree() | network(hub={"download": 1e4}) | protocol(deadline=9),
     "were not passed on": PLAIN | miners(1, speed=1e7) | tree(wait=9) | protocol(deadline=9),
     "too few miners could work": PLAIN | miners(5, stake=0) | protocol(replication={"copies": 3}),

@@ -56,8 +56,10 @@ std::string explain_late_updates(const ExperimentConfig& config, const network::
   const std::uint64_t at_deadline = late.held + late.on_the_way;
   // A wait is there to cut off a few miners.
   const bool has_wait = config.exchange.may_end_early();
-  if (has_wait && late.after_wait > at_deadline && share(late.after_wait) > kToleratedLoss)
-    return "updates missed their aggregator's wait (/exchange/wait)";
+  if (late.after_wait > at_deadline && share(late.after_wait) > kToleratedLoss) {
+    if (has_wait) return "updates missed their aggregator's wait (/exchange/wait)";
+    return "updates missed their aggregator's cutoff, which leaves time for the sums to meet /protocol/deadline";
+  }
   if (at_deadline == 0 || share(at_deadline) <= kNotableShare) return {};
   if (late.on_the_way > late.held)
     return "updates had left their aggregators, but were still on their way at the deadline (/protocol/deadline)";

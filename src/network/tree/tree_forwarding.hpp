@@ -2,14 +2,12 @@
 /// Decides when an aggregator without a `wait` forwards an incomplete sum, so that the sum meets the deadline.
 ///
 /// The *cutoff* of a level leaves time for all its aggregators to send together, on every hop up to the coordinator,
-/// and a margin. An aggregator's *last moment* leaves only the time that its own sum needs on free links. It stops at
-/// the cutoff, but waits for the updates that come before its last moment if it then has all, or has none so far.
-/// A request in which all updates meet the deadline is therefore never cut short.
+/// and a margin. An aggregator that has an update at the cutoff forwards its sum then. One without any update has
+/// nothing to forward, and waits on.
 #pragma once
 
 #include "network/tree/tree_hops.hpp"
 
-#include <cstddef>
 #include <cstdint>
 #include <span>
 #include <vector>
@@ -30,14 +28,12 @@ class TreeForwarding {
   void forget_times() { sums_.clear(); }
 
   /// Returns when the aggregator stops waiting, or kNever if it need not stop early. Thread-safe.
-  /// \param arrivals are those of its children's updates. \param wanted is the number that completes its sum.
-  [[nodiscard]] VirtualTime end_of_wait(std::uint32_t aggregator, std::span<const VirtualTime> arrivals,
-                                        std::size_t wanted) const;
+  /// \param arrivals are those of its children's updates.
+  [[nodiscard]] VirtualTime end_of_wait(std::uint32_t aggregator, std::span<const VirtualTime> arrivals) const;
 
  private:
-  /// These two need the times of the level above.
-  void find_cutoff(std::uint32_t level, std::span<HopTransfers> of_level);
-  void find_last_moments(std::span<HopTransfers> of_level);
+  /// Returns the time from the start of the sums of one level until their parents have handled them all.
+  [[nodiscard]] double sending_s(std::span<HopTransfers> of_level) const;
 
   const TreeShape& shape_;
   const TreeHops& hops_;
@@ -45,9 +41,8 @@ class TreeForwarding {
   double message_s_;
   std::vector<HopTransfers> sums_;
   VirtualTime began_{};
-  // These times count from the beginning of the request, and may be negative. The coordinator has the deadline.
-  std::vector<double> cutoff_s_;       // [levels + 2] by level
-  std::vector<double> last_moment_s_;  // [parents]
+  // [levels + 2] These times count from the beginning of the request, and may be negative.
+  std::vector<double> cutoff_s_;
 };
 
 }  // namespace stakemine::network

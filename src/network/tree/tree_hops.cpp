@@ -432,7 +432,7 @@ void TreeHops::add_flows(Direction direction, HopTransfers& transfers, BorderTra
   }
 }
 
-BorderTraffic TreeHops::traffic_of(Direction direction, std::span<HopTransfers> parents) const {
+void TreeHops::carry_together(Direction direction, std::span<HopTransfers> parents) const {
   BorderTraffic traffic;
   for (const RegionConfig& region : regions_)
     for (const std::optional<double>& limit_bps :
@@ -446,20 +446,6 @@ BorderTraffic TreeHops::traffic_of(Direction direction, std::span<HopTransfers> 
           ++traffic.hops(way)[border.resource];
   }
   for (HopTransfers& transfers : parents) add_flows(direction, transfers, traffic);
-  return traffic;
-}
-
-void TreeHops::carry_each_alone(Direction direction, std::span<HopTransfers> parents) const {
-  const BorderTraffic traffic = traffic_of(direction, parents);
-  for (const BorderFlow& flow : traffic.flows) {
-    double rate_Bps = flow.activity.bound;
-    for (const ResourceUse& link : flow.uses) rate_Bps = std::min(rate_Bps, traffic.capacities_Bps[link.resource]);
-    *flow.arrival = later(flow.begins, duration_from_seconds(flow.activity.work / rate_Bps));
-  }
-}
-
-void TreeHops::carry_together(Direction direction, std::span<HopTransfers> parents) const {
-  BorderTraffic traffic = traffic_of(direction, parents);
   for (BorderFlow& flow : traffic.flows) flow.activity.penalty = traffic.penalties.of(flow.activity.penalty);
   run_border_flows(traffic.capacities_Bps, traffic.flows);
 }

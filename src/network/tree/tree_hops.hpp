@@ -71,8 +71,6 @@ class TreeHops {
   [[nodiscard]] bool carry(Direction direction, HopTransfers& transfers, const BlockRunner& runner);
   /// Sets the arrivals of the transfers of several parents, which share the borders. Cost: that of SharedLinks.
   void carry_together(Direction direction, std::span<HopTransfers> parents) const;
-  /// Sets the earliest arrivals that these transfers can have: they start as together, but then share no link.
-  void carry_each_alone(Direction direction, std::span<HopTransfers> parents) const;
 
   /// As in Network, for one hop.
   [[nodiscard]] Duration time_alone(Direction direction, std::uint32_t parent, std::uint32_t child,
@@ -118,8 +116,6 @@ class TreeHops {
   [[nodiscard]] bool carry_at_own_rates(Direction direction, HopTransfers& transfers) const;
   /// carry() for children with several transfers to the parent.
   [[nodiscard]] bool carry_relayed(HopTransfers& transfers) const;
-  /// Returns the links and the flows of these parents. The flows point to the arrivals of their transfers.
-  [[nodiscard]] BorderTraffic traffic_of(Direction direction, std::span<HopTransfers> parents) const;
   /// Adds the parent's link and its transfers.
   void add_flows(Direction direction, HopTransfers& transfers, BorderTraffic& traffic) const;
 

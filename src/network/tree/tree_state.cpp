@@ -376,7 +376,7 @@ void TreeNetwork::State::take_updates(const Pass& pass, HopTransfers& transfers)
   const std::vector<VirtualTime> ends = transfers.arrivals;
   if (message_time > Duration{0}) queue_updates(pass, transfers);
   if (forwarding && transfers.parent != shape.coordinator())
-    parent.gives_up = std::min(parent.gives_up, forwarding->end_of_wait(transfers.parent, transfers.arrivals, wanted));
+    parent.gives_up = std::min(parent.gives_up, forwarding->end_of_wait(transfers.parent, transfers.arrivals));
   const VirtualTime stops = keep_first_arrivals(transfers.arrivals, wanted, parent.gives_up, round.tie_seed);
   parent.stops = stops;
   note_awaited(transfers, ends);

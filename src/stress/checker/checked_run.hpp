@@ -163,6 +163,7 @@ class LawCheck {
 [[nodiscard]] double longest_wait_for_miners_s(const CheckedRun& run, const CheckedRound& round, double last_chunk_s);
 
 void check_chunks(const CheckedRun& run, const CheckedRound& round, const LawCheck& law);
+void check_waits_in_tree(const CheckedRun& run, const CheckedRound& round, const LawCheck& law);
 void check_heartbeats(const CheckedRun& run, const LawCheck& law);
 void check_waits_for_sums(const CheckedRun& run, const LawCheck& law);
 void check_held_results(const CheckedRun& run, const LawCheck& law);

@@ -53,6 +53,7 @@ struct Network {
   Node hub;
   std::vector<Node> miners;
   std::vector<std::vector<Node>> levels;  ///< of aggregators, from the lowest
+  double round_began_s = 0;               ///< in a tree
   double message_s = 0;
   std::size_t chunk = 1, backups = 0, prefetch = 0;
   bool steals = true, probes = false, per_core = false, shares_queue = false, notices_leave = false;

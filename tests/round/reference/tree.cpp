@@ -2,6 +2,8 @@
 // Aggregators stand between the coordinator and the miners (docs/network/trees-and-rings.md). The miners are level 0.
 #include "round/reference/reference.hpp"
 
+#include <cmath>
+
 namespace reference {
 namespace {
 
@@ -30,6 +32,22 @@ std::vector<Range> shards_below(const Network& network, Position node) {
   return ranges;
 }
 
+// Returns when the aggregators of a level forward an incomplete sum, counted from the beginning of the round. Each
+// level from there up leaves its part of the margin, and the time in which all its sums arrive if they leave together.
+double cutoff_s(const Network& network, std::size_t level) {
+  if (level > network.levels.size()) return network.deadline_s;
+  const bool is_highest = level == network.levels.size();
+  const Node& child = network.levels[level - 1].front();
+  const Node& parent = is_highest ? network.hub : network.levels[level].front();
+  const double parents = is_highest ? 1 : static_cast<double>(network.levels[level].size());
+  const double sums = std::ceil(static_cast<double>(network.levels[level - 1].size()) / parents);
+  const double rate_bps = std::min(child.bandwidth_bps, parent.bandwidth_bps / sums);
+  const double sending_s =
+      child.latency_s + parent.latency_s + 8 * static_cast<double>(network.update_bytes) / rate_bps;
+  const double margin_s = 0.02 * network.deadline_s / static_cast<double>(network.levels.size());
+  return cutoff_s(network, level + 1) - sending_s - (1 + sums) * network.message_s - margin_s;
+}
+
 // The work of an aggregator or of the coordinator. Returns whether it responds.
 bool aggregate(const Network& network, std::size_t round, Position parent, Call& parent_call) {
   Caller caller{network};
@@ -48,13 +66,17 @@ bool aggregate(const Network& network, std::size_t round, Position parent, Call&
                                                 : caller.call(node, shards_below(network, child), work);
   }
   const bool is_coordinator = parent.level > network.levels.size();
-  const double limit_s =
-      now_s() + (is_coordinator ? network.deadline_s : static_cast<double>(parent.level) * network.wait_s);
+  double limit_s = now_s() + (is_coordinator ? network.deadline_s : static_cast<double>(parent.level) * network.wait_s);
   const double fails_s = parent_call.node->fails_s(now_s());
   const std::size_t needed =
       parent.level == 1 ? quorum_of(network, parent_call.below.size()) : parent_call.below.size();
   std::size_t updates = 0;
-  while (updates < needed && caller.next_response(std::min(limit_s, fails_s))) ++updates;
+  const bool has_cutoff = network.wait_s == kNever && network.deadline_s != kNever;
+  const double forwards_s = has_cutoff ? network.round_began_s + cutoff_s(network, parent.level) : kNever;
+  while (updates < needed && caller.next_response(std::min(limit_s, fails_s))) {
+    ++updates;
+    if (now_s() < forwards_s) limit_s = std::min(limit_s, forwards_s);
+  }
   if (updates < needed && fails_s < limit_s) {
     end_calls(parent_call.below, "lost");
     return false;
@@ -97,6 +119,7 @@ void run_tree(const Network& network) {
     Call all;
     all.node = &network.hub;
     all.sent_s = now_s();
+    of_round.round_began_s = now_s();
     all.outcome = "counted";
     const std::vector<Range> allocated = allocate(network, round);
     for (std::size_t miner = 0; miner < allocated.size(); ++miner) of_round.miners[miner].shards = allocated[miner];
