@@ -25,6 +25,7 @@
 #include "study/judge/run_length.hpp"
 #include "study/own_work_trials.hpp"
 #include "study/process_meter.hpp"
+#include "study/runs/random_draws.hpp"
 #include "study/runs/search_trials.hpp"
 
 #include <algorithm>
@@ -167,6 +168,9 @@ class StudyLoop {
       watch_memory_of_work(config, work_lacks_memory);
       if (!config.runtime.memory_limit_bytes) config.runtime.memory_limit_bytes = memory_bytes_;
       config.runtime.threads = threads_of(config, grant);
+      // A new thread for its coordinator would take a third of a tiny run. A user's code must get one, though.
+      std::optional<engine::DedicatedThread> for_run;
+      if (!has_users_code(config)) for_run.emplace();
       std::optional<ProcessMeter> meter;
       if (grant.is_alone) meter.emplace();
       network::FaultStrikes strikes = experiment::no_strikes(config);
