@@ -17,6 +17,7 @@
 #include "stakemine/study/sweep.hpp"
 
 #include "config/opening_old_study.hpp"
+#include "config/own_json.hpp"
 #include "config/parameter_units.hpp"
 #include "core/text_stream.hpp"
 #include "experiment/config/old_formats.hpp"
@@ -241,7 +242,8 @@ class FolderPage {
     PagePaths paths;
     paths.add_configs_in(folder_);
     if (has("manifest.json")) paths.add_command(read_manifest(folder_ / "manifest.json").command_line);
-    return shareable_data(stored_data, PageSource::stored, std::move(paths));
+    config::Value data = config::parse_own_json(stored_data, "the data of the page");
+    return shareable_data(std::move(data), PageSource::stored, std::move(paths));
   }
 
   void draw(PageKind kind, const std::string& stored_data) const {

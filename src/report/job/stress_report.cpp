@@ -23,6 +23,7 @@ namespace stakemine::report {
 namespace {
 
 using config::JsonTextWriter;
+using config::JsonWriter;
 using stress::kQuantiles;
 using stress::StressCell;
 
@@ -134,7 +135,7 @@ void write_cell(PageMembers& members, const StressCell& cell) {
   write_outcomes(members, cell.outcomes);
 }
 
-void write_report(JsonTextWriter& json, const StressReport& report) {
+void write_report(JsonWriter& json, const StressReport& report) {
   PageMembers members{json};
   members.text("title", report.title);
   const Findings findings = findings_of(report);
@@ -303,7 +304,7 @@ void write_stress_csv(std::ostream& out, const StressReport& report) {
 
 void render_stress_page(std::ostream& out, const StressReport& report, std::string_view resolved_config,
                         const Manifest& manifest) {
-  write_whole_page(out, PageKind::stress, manifest, [&](JsonTextWriter& json, PageMembers& /*members*/) {
+  write_whole_page(out, PageKind::stress, manifest, [&](JsonWriter& json, PageMembers& /*members*/) {
     write_report(json, report);
     write_page_config(json, resolved_config);
   });

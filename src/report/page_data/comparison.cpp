@@ -148,7 +148,7 @@ void render_comparison(std::ostream& out, const std::vector<StoredRun>& runs, co
   for (const StoredRun& run : runs) folders.push_back(run.directory.string());
   PagePaths paths;
   paths.add_compared(folders);
-  write_whole_page(out, PageKind::comparison, manifest, [&](config::JsonTextWriter& json, PageMembers& members) {
+  write_whole_page(out, PageKind::comparison, manifest, [&](config::JsonWriter& json, PageMembers& members) {
     write_page_findings(json, findings_of(runs, names));
     members.objects("runs", indices_below(runs.size()), [&](std::size_t i) {
       members.text("name", names[i]);

@@ -77,7 +77,7 @@ void write_trade_off(config::JsonWriter& json, const DesignStudy& designs) {
 
 void render_sizing_page(std::ostream& out, const DesignStudy& designs, const Manifest& manifest) {
   const study::SweepConfig& definition = designs.sweep->sweep_config();
-  const auto write_data = [&](config::JsonTextWriter& json, PageMembers& members) {
+  const auto write_data = [&](config::JsonWriter& json, PageMembers& members) {
     members.text("title", definition.description_text);
     write_page_findings(json, findings_of(designs));
     members.text("outcome", study::name_of(designs.result.outcome));

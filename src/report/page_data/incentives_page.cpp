@@ -78,7 +78,7 @@ void write_texts(config::JsonWriter& json, const game::Report& report) {
 
 void render_incentives_page(std::ostream& out, const game::Report& report, std::string_view resolved_config,
                             const Manifest& manifest) {
-  write_whole_page(out, PageKind::incentives, manifest, [&](config::JsonTextWriter& json, PageMembers& members) {
+  write_whole_page(out, PageKind::incentives, manifest, [&](config::JsonWriter& json, PageMembers& members) {
     write_incentives_members(json, report);
     write_page_findings(json, findings_of(report));
     members.text("free_work_text", describe_free_work(report));

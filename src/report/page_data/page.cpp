@@ -246,7 +246,7 @@ void render_report(std::ostream& out, const RunResult& result, std::string_view 
                       .done = shares_of(result.miners.shards_done),
                       .rewards = shares_of(result.miners.reward),
                       .contribution = shares_of(contribution)};
-  write_whole_page(out, PageKind::run, manifest, [&](config::JsonTextWriter& json, PageMembers& members) {
+  write_whole_page(out, PageKind::run, manifest, [&](config::JsonWriter& json, PageMembers& members) {
     json.key("summary");
     write_summary(json, result.summary);
     const Findings findings = stored_findings(result);

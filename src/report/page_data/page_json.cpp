@@ -6,7 +6,6 @@
 #include "stakemine/report/result_members.hpp"
 
 #include "core/printable.hpp"
-#include "core/text_stream.hpp"
 #include "report/answer/finding.hpp"
 #include "report/store/library_command.hpp"
 
@@ -96,17 +95,16 @@ void write_page_origin(config::JsonWriter& json, const Manifest& manifest) {
 }
 
 void write_whole_page(std::ostream& out, PageKind kind, const Manifest& manifest,
-                      const std::function<void(config::JsonTextWriter&, PageMembers&)>& write, PagePaths paths,
+                      const std::function<void(config::JsonWriter&, PageMembers&)>& write, PagePaths paths,
                       PageSource source) {
-  TextStream text;
-  config::JsonTextWriter json{text, config::Layout::compact};
+  config::ValueBuilder json;
   PageMembers members{json};
   json.begin_object();
   write(json, members);
   write_page_origin(json, manifest);
   json.end_object();
   paths.add_command(manifest.command_line);
-  assemble_page(out, kind, shareable_data(std::move(text).str(), source, std::move(paths)));
+  assemble_page(out, kind, shareable_data(json.take(), source, std::move(paths)));
 }
 
 }  // namespace stakemine::report

@@ -73,7 +73,7 @@ class PageMembers : public JsonMembers {
 /// Writes a page whose data are the members that `write` gives, and their origin.
 /// \param paths those that neither the command nor the config on the page names.
 void write_whole_page(std::ostream& out, PageKind kind, const Manifest& manifest,
-                      const std::function<void(config::JsonTextWriter&, PageMembers&)>& write, PagePaths paths = {},
+                      const std::function<void(config::JsonWriter&, PageMembers&)>& write, PagePaths paths = {},
                       PageSource source = PageSource::computed);
 
 /// Writes the timeline of one round, for the page and for timeline.json. A time at which nothing happened has no key.

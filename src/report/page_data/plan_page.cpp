@@ -30,7 +30,7 @@ void write_plan_attempt(PageMembers& members, const study::PlanAttempt& attempt)
 void render_plan_page(std::ostream& out, const PlanReport& report, std::string_view resolved_config,
                       const Manifest& manifest) {
   const study::PlanResult& result = report.result;
-  write_whole_page(out, PageKind::plan, manifest, [&](config::JsonTextWriter& json, PageMembers& members) {
+  write_whole_page(out, PageKind::plan, manifest, [&](config::JsonWriter& json, PageMembers& members) {
     write_page_findings(json, findings_of(report));
     members.text("outcome", study::name_of(result.outcome));
     members.text("pointer", report.plan.pointer);

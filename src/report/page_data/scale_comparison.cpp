@@ -190,7 +190,7 @@ void render_scale_comparison(std::ostream& out, const std::vector<std::string>& 
     names.push_back((full_path(folder) / "").parent_path().filename().string());
   }
   if (std::set(names.begin(), names.end()).size() < names.size()) names = folders;
-  const auto write_data = [&](config::JsonTextWriter& json, PageMembers& members) {
+  const auto write_data = [&](config::JsonWriter& json, PageMembers& members) {
     write_page_findings(json, findings_of_curves(studies, names, folders));
     members.objects("charts", curve_columns(folders), [&](const std::string& column) {
       members.text("measure", column);

@@ -140,7 +140,7 @@ void write_sentences(PageMembers& members, const ScaleReport& report) {
 
 void render_scale_page(std::ostream& out, const ScaleReport& report, std::string_view resolved_config,
                        const Manifest& manifest) {
-  write_whole_page(out, PageKind::scale, manifest, [&](config::JsonTextWriter& json, PageMembers& members) {
+  write_whole_page(out, PageKind::scale, manifest, [&](config::JsonWriter& json, PageMembers& members) {
     members.text("title", report.title);
     write_page_findings(json, findings_of(report));
     members.count("rounds", report.rounds);

@@ -4,13 +4,13 @@
 #include "stakemine/config/changes.hpp"
 #include "stakemine/config/json.hpp"
 
-#include "config/own_json.hpp"
 #include "core/quoted_cells.hpp"
 #include "report/answer/finding.hpp"
 #include "report/page_data/page_json.hpp"
 
 #include <algorithm>
 #include <array>
+#include <string_view>
 #include <utility>
 
 namespace stakemine::report {
@@ -81,8 +81,7 @@ std::vector<ConfigDifference> shareable_differences(const std::vector<const conf
   return differences;
 }
 
-std::string shareable_data(std::string_view json, PageSource source, PagePaths paths) {
-  config::Value data = config::parse_own_json(json, "the data of the page");
+std::string shareable_data(config::Value data, PageSource source, PagePaths paths) {
   if (const config::Value* const config = data.find("config"))
     paths.add_config(config->is_string() ? config->string() : config::to_json(*config));
   visit_page_texts(data, "", [&](std::string_view key, config::Value& text) { paths.add_if_name(key, text.string()); });

@@ -7,7 +7,6 @@
 #include "report/store/implied_defaults.hpp"
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace stakemine::report {
@@ -20,6 +19,6 @@ enum class PageSource { computed, stored };
 
 /// Returns the data as they may stand in a page, without '<'.
 /// \param paths those that the member "config" of the data does not name.
-[[nodiscard]] std::string shareable_data(std::string_view json, PageSource source, PagePaths paths);
+[[nodiscard]] std::string shareable_data(config::Value data, PageSource source, PagePaths paths);
 
 }  // namespace stakemine::report

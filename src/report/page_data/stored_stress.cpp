@@ -18,7 +18,7 @@ namespace {
 namespace fs = std::filesystem;
 
 // Writes the lists of all tests as one, and gives each element the name of its test.
-void write_joined_lists(config::JsonTextWriter& json, std::string_view key, const std::vector<StoredStress>& tests) {
+void write_joined_lists(config::JsonWriter& json, std::string_view key, const std::vector<StoredStress>& tests) {
   PageMembers members{json};
   members.list(key, tests, [&](const StoredStress& test) {
     for (config::Value element : test.summary.find(key)->array()) {
@@ -38,7 +38,7 @@ bool is_stress_directory(const fs::path& directory) {
 void render_stored_stress_page(std::ostream& out, const fs::path& directory) {
   const config::Value summary = StoredStress{directory}.summary;
   write_whole_page(out, PageKind::stress, read_manifest(directory / "manifest.json"),
-                   [&](config::JsonTextWriter& json, PageMembers& members) {
+                   [&](config::JsonWriter& json, PageMembers& members) {
                      for (const auto& [key, value] : summary.object()) members.value(key, value);
                      write_page_config(json, text_of(directory / "config.json"));
                    },
@@ -49,7 +49,7 @@ void render_stress_comparison(std::ostream& out, const std::vector<std::string>&
   const std::vector<StoredStress> tests(folders.begin(), folders.end());
   PagePaths paths;
   paths.add_compared(folders);
-  write_whole_page(out, PageKind::stress, manifest, [&](config::JsonTextWriter& json, PageMembers& members) {
+  write_whole_page(out, PageKind::stress, manifest, [&](config::JsonWriter& json, PageMembers& members) {
     write_page_findings(json, findings_of(std::span{tests}));
     members.text("title", "A comparison of stress tests");
     members.text("first_test", tests.front().name);

@@ -26,6 +26,7 @@ namespace {
 
 using config::Axis;
 using config::JsonTextWriter;
+using config::JsonWriter;
 using study::MeasureSummary;
 using study::Sweep;
 
@@ -61,7 +62,7 @@ Shown choose(const Sweep& sweep, std::size_t most_cells) {
 }
 
 // Writes six significant digits, which is more than the page shows.
-void write_short(JsonTextWriter& json, const std::optional<double>& value) {
+void write_short(JsonWriter& json, const std::optional<double>& value) {
   value ? json.number(std::strtod(fmt::format("{:.6g}", *value).c_str(), nullptr)) : json.null();
 }
 
@@ -78,7 +79,7 @@ void write_axes(PageMembers& members, const Sweep& sweep, const Shown& shown) {
   });
 }
 
-void write_measure(JsonTextWriter& json, const SweepReport& report, const Shown& shown, std::size_t measure) {
+void write_measure(JsonWriter& json, const SweepReport& report, const Shown& shown, std::size_t measure) {
   const StudyResult& result = report.result;
   PageMembers members{json};
   using Get = std::function<std::optional<double>(const MeasureSummary&)>;
@@ -140,7 +141,7 @@ std::vector<std::string> story(const SweepReport& report, const Shown& shown) {
 }
 
 // Says for each cell how its runs failed, and how much they lost; a text is empty if there is nothing to say.
-void write_failures(JsonTextWriter& json, const SweepReport& report, const Shown& shown) {
+void write_failures(JsonWriter& json, const SweepReport& report, const Shown& shown) {
   const JudgedSweep judged{report};
   std::vector<std::string> texts, losses;
   for (const std::uint64_t cell : shown.cells) {
@@ -159,7 +160,7 @@ void write_failures(JsonTextWriter& json, const SweepReport& report, const Shown
 }
 
 // For each cell a list of [round, mean, low, high].
-void write_cell_curves(JsonTextWriter& json, const CellCurves& curves, const std::string& figure, const Shown& shown) {
+void write_cell_curves(JsonWriter& json, const CellCurves& curves, const std::string& figure, const Shown& shown) {
   PageMembers members{json};
   members.object("curves", [&] {
     members.text("figure", figure);
@@ -202,7 +203,7 @@ void render_sweep_page(std::ostream& out, const SweepReport& report, const Manif
   const Shown shown = choose(sweep, std::max<std::size_t>(1, kMostFigures / result.measures.size()));
   PagePaths of_base;
   of_base.add_config(config::to_json(sweep.base_document()));
-  write_whole_page(out, PageKind::sweep, manifest, [&](config::JsonTextWriter& json, PageMembers& members) {
+  write_whole_page(out, PageKind::sweep, manifest, [&](config::JsonWriter& json, PageMembers& members) {
     members.text("title", sweep.sweep_config().description_text);
     write_page_findings(json, findings_of(report));
     members.flag("is_in_real_time", uses_wall_clock(*report.sweep));

@@ -114,7 +114,7 @@ void WhatIf::write_page(std::ostream& out, const Manifest& manifest) const {
   paths.add_config(config::to_json(question_.config));
   for (const WhatIfControl& control : question_.controls)
     paths.add_config(config::to_json(config::Value::make_object({{control.pointer, control.values}})));
-  write_whole_page(out, PageKind::whatif, manifest, [&](config::JsonTextWriter& json, PageMembers& members) {
+  write_whole_page(out, PageKind::whatif, manifest, [&](config::JsonWriter& json, PageMembers& members) {
     const config::Value* const description = question_.config.find("description");
     const bool is_described = description != nullptr && description->is_string() && !description->string().empty();
     members.text("title", is_described ? description->string() : std::filesystem::path{question_.file}.stem().string());
