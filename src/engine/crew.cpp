@@ -24,6 +24,32 @@ void learn(Crew::Cost& cost, double ns_per_task) {
   cost.ns_per_task = cost.ns_per_task == 0 ? ns_per_task : 0.5 * (cost.ns_per_task + ns_per_task);
 }
 
+// Keeps the exceptions of blocks, because the tasks of a pool must not throw.
+class BlockFailures {
+ public:
+  BlockFailures(std::size_t count, const BlockWork& work) : work_(work), failures_(count) {}
+
+  /// Runs a block on any thread, which can be interrupted like the thread that has created this object.
+  void run(std::size_t block) {
+    const Interruptible as_the_caller{abandoned_};
+    try {
+      interruption_point();
+      work_(block);
+    } catch (...) {
+      failures_[block] = std::current_exception();
+    }
+  }
+  void rethrow_first() const {
+    for (const std::exception_ptr& failure : failures_)
+      if (failure) std::rethrow_exception(failure);
+  }
+
+ private:
+  const BlockWork& work_;
+  const std::atomic<bool>* abandoned_ = Interruptible::flag();
+  std::vector<std::exception_ptr> failures_;
+};
+
 }  // namespace
 
 Crew::Crew(unsigned threads, Duration sequential_below)
@@ -44,20 +70,21 @@ void Crew::run(std::size_t count, const Task& task, const std::function<void()>&
 }
 
 void Crew::run_blocks(std::size_t count, const BlockWork& work, Cost& cost) {
-  std::vector<std::exception_ptr> failures(count);
-  const std::atomic<bool>* const abandoned = Interruptible::flag();
-  const auto noting_failures = [&](std::size_t block, std::size_t) {
-    const Interruptible as_the_caller{abandoned};
-    try {
-      interruption_point();
-      work(block);
-    } catch (...) {
-      failures[block] = std::current_exception();
-    }
-  };
-  run(count, noting_failures, {}, cost);
-  for (const std::exception_ptr& failure : failures)
-    if (failure) std::rethrow_exception(failure);
+  BlockFailures blocks{count, work};
+  const Task run_block = [&](std::size_t block, std::size_t) { blocks.run(block); };
+  run(count, run_block, {}, cost);
+  blocks.rethrow_first();
+}
+
+void Crew::run_beside(const std::function<void()>& own, const std::function<void()>& other) {
+  const BlockWork either = [&](std::size_t block) { block == 0 ? own() : other(); };
+  Cost unknown;
+  if (threads_ == 1) return run_blocks(2, either, unknown);  // A ParallelMeter sees the two as a list.
+  BlockFailures blocks{2, either};
+  const Task run_other = [&](std::size_t, std::size_t) { blocks.run(1); };
+  const auto run_own = [&] { blocks.run(0); };
+  share(0, 1, run_other, run_own, unknown);
+  blocks.rethrow_first();
 }
 
 bool Crew::worth_sharing(std::size_t tasks, const Cost& cost) const {
@@ -99,6 +126,7 @@ void Crew::share(std::size_t first, std::size_t count, const Task& task, const s
     if (beside) beside();
   });
   STAKEMINE_ASSERT(parallel_part_.join() == count);
+  task_ = nullptr;
   if (const std::size_t samples = samples_.load(std::memory_order_relaxed); samples > 0)
     learn(cost, static_cast<double>(sampled_ns_.load(std::memory_order_relaxed)) / static_cast<double>(samples));
 }

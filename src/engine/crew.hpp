@@ -39,6 +39,10 @@ class Crew final : private Pool::Job {
   void run(std::size_t count, const Task& task, const std::function<void()>& beside, Cost& cost);
   /// Implements BlockRunner.
   void run_blocks(std::size_t count, const BlockWork& work, Cost& cost);
+  /// Implements Context::run_beside. The caller has judged that both are worth a thread.
+  void run_beside(const std::function<void()>& own, const std::function<void()>& other);
+  /// Whether other threads work on a list now. No further list may begin then. Only for the calling thread.
+  [[nodiscard]] bool is_sharing() const noexcept { return task_ != nullptr; }
 
  private:
   [[nodiscard]] bool worth_sharing(std::size_t tasks, const Cost& cost) const;

@@ -27,6 +27,9 @@ class RunServices {
   virtual void after_window(const std::function<void(const RunState&)>& save) = 0;
   /// Implements Context::run_blocks.
   virtual void run_blocks(const VirtualLp& caller, std::size_t count, const BlockWork& work) = 0;
+  /// Implements Context::run_beside.
+  virtual void run_beside(const VirtualLp& caller, const std::function<void()>& own,
+                          const std::function<void()>& other) = 0;
 };
 
 /// Data shared by the LPs of a run. Written only between windows, except for `lost`.
@@ -99,6 +102,9 @@ class VirtualLp final : public LogicalProcess {
   void after_window(const std::function<void(const RunState&)>& save) override;
   void end_window() override { until_ = now(); }
   void run_blocks(std::size_t count, const BlockWork& work) override { run_.services->run_blocks(*this, count, work); }
+  void run_beside(const std::function<void()>& own, const std::function<void()>& other) override {
+    run_.services->run_beside(*this, own, other);
+  }
   /// Counters of the current window, and whether events or requests of its own actors are pending.
   [[nodiscard]] const Totals& tally() const noexcept { return tally_; }
   [[nodiscard]] bool waits() const noexcept { return !queue_.empty() || !requests_.empty(); }

@@ -31,6 +31,8 @@ class WindowLoop final : public RunServices {
   [[nodiscard]] std::optional<RunState> at_rest(const VirtualLp& caller) const override;
   void after_window(const std::function<void(const RunState&)>& save) override { save_ = save; }
   void run_blocks(const VirtualLp& caller, std::size_t count, const BlockWork& work) override;
+  void run_beside(const VirtualLp& caller, const std::function<void()>& own,
+                  const std::function<void()>& other) override;
 
  private:
   /// The LPs that have events in the current window.
@@ -41,6 +43,10 @@ class WindowLoop final : public RunServices {
   /// Whether this is the only LP with events in the current window.
   [[nodiscard]] bool is_alone(const VirtualLp& lp) const {
     return active_.all.size() == 1 && lps_[active_.all.front()].get() == &lp;
+  }
+  /// The crew's own threads must not call it, and it runs one list at a time.
+  [[nodiscard]] bool may_use_crew(const VirtualLp& lp) const {
+    return lp.slice().placement == Placement::coordinator_thread && !crew_.is_sharing();
   }
   [[nodiscard]] std::vector<Mailbox*> make_lps();
   RunReport run_windows();
@@ -188,6 +194,11 @@ void WindowLoop::run_active() {
       for (const std::size_t lp : active_.coordinator) lps_[lp]->run_window(until_, *outboxes_.back());
     };
   }
+  // The coordinator starts before the others, because its start may be a whole round that needs the crew.
+  if (!begun_ && beside) {
+    beside();
+    beside = nullptr;
+  }
   crew_.run(
       active_.arena.size(),
       [this](std::size_t index, std::size_t slot) {
@@ -260,11 +271,16 @@ void WindowLoop::save_state() {
   save(state);
 }
 
-// The crew is idle only while the coordinator's thread works alone, and its own threads must not call it.
 void WindowLoop::run_blocks(const VirtualLp& caller, std::size_t count, const BlockWork& work) {
-  if (!is_alone(caller) || caller.slice().placement != Placement::coordinator_thread)
-    return stakemine::run_blocks({}, count, work);
+  if (!may_use_crew(caller)) return stakemine::run_blocks({}, count, work);
   crew_.run_blocks(count, work, blocks_cost_);
+}
+
+void WindowLoop::run_beside(const VirtualLp& caller, const std::function<void()>& own,
+                            const std::function<void()>& other) {
+  if (may_use_crew(caller)) return crew_.run_beside(own, other);
+  own();
+  other();
 }
 
 void WindowLoop::observe(VirtualTime before) {

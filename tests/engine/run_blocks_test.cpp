@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tests of Context::run_blocks.
+// Tests of Context::run_blocks and Context::run_beside.
 #include "stakemine/engine/runtime.hpp"
 
 #include "engine/scripted_group.hpp"
 
 #include <atomic>
 #include <condition_variable>
+#include <future>
 #include <mutex>
 #include <set>
 #include <stdexcept>
@@ -45,9 +46,9 @@ TEST(RunBlocks, RunsEachBlockOnce) {
 }
 
 // The first block waits until a second thread runs a block.
-TEST(RunBlocks, UsesSeveralThreads) {
+TEST(RunBlocks, UsesSeveralThreadsBeforeTheOtherActorsStart) {
   std::set<std::thread::id> used_threads;
-  run_with(2, 0, [&](Context& context) {
+  run_with(2, 5, [&](Context& context) {
     std::mutex guard;
     std::condition_variable changed;
     context.run_blocks(50, [&](std::size_t) {
@@ -60,11 +61,13 @@ TEST(RunBlocks, UsesSeveralThreads) {
   EXPECT_EQ(used_threads.size(), 2U);
 }
 
-// While other LPs are active, the pool's threads may be busy.
-TEST(RunBlocks, UsesOnlyTheCallersThreadWhileOtherLpsAreActive) {
+TEST(RunBlocks, UsesOnlyTheCallersThreadWhileThePoolIsBusy) {
   std::set<std::thread::id> used_threads;
-  run_with(2, 5, [&](Context& context) {
-    context.run_blocks(50, [&](std::size_t) { used_threads.insert(std::this_thread::get_id()); });
+  run_with(2, 0, [&](Context& context) {
+    const auto own = [&] {
+      context.run_blocks(50, [&](std::size_t) { used_threads.insert(std::this_thread::get_id()); });
+    };
+    context.run_beside(own, [] {});
     EXPECT_EQ(used_threads, std::set{std::this_thread::get_id()});
   });
 }
@@ -80,6 +83,30 @@ TEST(RunBlocks, RethrowsTheExceptionOfTheLowestBlock) {
       } catch (const std::runtime_error& error) {
         EXPECT_STREQ(error.what(), "7");
       }
+    });
+}
+
+TEST(RunBeside, KeepsTheOwnWorkOnTheCallersThread) {
+  run_with(2, 5, [](Context& context) {
+    std::promise<std::thread::id> other_thread;
+    std::future<std::thread::id> other_has_run = other_thread.get_future();
+    std::thread::id own_thread;
+    const auto own = [&] {
+      own_thread = std::this_thread::get_id();
+      other_has_run.wait_for(20s);
+    };
+    context.run_beside(own, [&] { other_thread.set_value(std::this_thread::get_id()); });
+    EXPECT_EQ(own_thread, std::this_thread::get_id());
+    EXPECT_NE(other_has_run.get(), own_thread);
+  });
+}
+
+TEST(RunBeside, RethrowsTheExceptionOfEitherWork) {
+  const auto fail = [] { throw std::runtime_error("failed"); };
+  for (const unsigned threads : {1U, 2U})
+    run_with(threads, 0, [&](Context& context) {
+      EXPECT_THROW(context.run_beside(fail, [] {}), std::runtime_error);
+      EXPECT_THROW(context.run_beside([] {}, fail), std::runtime_error);
     });
 }
 

@@ -78,8 +78,14 @@ class Context {
   virtual void end_window() {}
 
   /// A BlockRunner. In virtual time it uses the run's threads if the caller is on the coordinator's thread and no other
-  /// logical process is active; otherwise it uses the calling thread only.
+  /// logical process runs beside it; otherwise it uses the calling thread only.
   virtual void run_blocks(std::size_t count, const BlockWork& work) { stakemine::run_blocks({}, count, work); }
+  /// Runs `own` on the calling thread. `other` runs beside it if run_blocks() could use another thread, and else after
+  /// it. So the two must share no data that either changes. An exception is rethrown when neither runs any more.
+  virtual void run_beside(const std::function<void()>& own, const std::function<void()>& other) {
+    own();
+    other();
+  }
 
   // This is the name of 0.1.0.
   [[deprecated("use scatter")]] void ask(const ScatterRequest& request) { scatter(request); }
