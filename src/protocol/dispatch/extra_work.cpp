@@ -128,6 +128,7 @@ std::uint64_t ExtraWork::shards_that_fit(MinerIndex miner, const RetryLoad& befo
     const RetryLoad load{.shards = before.shards + shards, .results = before.results + 1};
     return declared_s(miner, load) <= kShareOfDeadline * *deadline_s;
   };
+  if (fits(offered)) return offered;
   // A first result may always be as large as the miner's own. Search the largest size that fits by bisection.
   std::uint64_t fitting = before.results == 0 ? std::min(offered, allocated_shards(miner)) : 0;
   std::uint64_t too_many = offered + 1;
