@@ -5,6 +5,7 @@
 #include "network/message_queue.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <tuple>
 #include <utility>
 
@@ -67,10 +68,15 @@ std::optional<Duration> TcpNetwork::time_alone(const Transfer& transfer) const {
 }
 
 void TcpNetwork::do_submit(std::span<const Transfer> transfers) {
-  delayed_.assign(transfers.begin(), transfers.end());
-  std::ranges::sort(delayed_, [](const Transfer& a, const Transfer& b) {
+  // The hub sends one transfer after another, so only the order of its transfers matters.
+  const auto is_of_hub = [](const Transfer& transfer) { return transfer.direction == Direction::to_node; };
+  const auto comes_before = [](const Transfer& a, const Transfer& b) {
     return std::tie(a.start, a.source, a.sequence) < std::tie(b.start, b.source, b.sequence);
-  });
+  };
+  delayed_.clear();
+  std::ranges::copy_if(transfers, std::back_inserter(delayed_), is_of_hub);
+  if (!std::ranges::is_sorted(delayed_, comes_before)) std::ranges::sort(delayed_, comes_before);
+  std::ranges::remove_copy_if(transfers, std::back_inserter(delayed_), is_of_hub);
   for (Transfer& transfer : delayed_) transfer.start = delayed_start(transfer, part_of_singles_, singles_);
   fluid_->submit(delayed_);
 }

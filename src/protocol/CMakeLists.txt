@@ -22,7 +22,7 @@ stakemine_module(NAME protocol
           stages/rate_miners.cpp stages/record_round.cpp stages/reduce_updates.cpp stages/secure_aggregation.cpp
           stages/settle_payments.cpp stages/stop_when.cpp stages/take_majority.cpp stages/through_tree.cpp
           stages/verify_updates.cpp stages/verify_decisions.cpp
-          transport/changed_table.cpp transport/transfer_stops.cpp
+          transport/changed_table.cpp transport/link_windows.cpp transport/transfer_stops.cpp
           transport/engine_post.cpp transport/queued_transport.cpp transport/request_conversation.cpp
           transport/ordered_transport.cpp transport/stage_driver.cpp transport/virtual_carrier.cpp
           waits/critical_path.cpp waits/full_links.cpp waits/trip.cpp waits/trip_chain.cpp waits/trip_log.cpp

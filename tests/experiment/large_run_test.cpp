@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A run that is large enough for threads to share the coordinator's loops, so that ThreadSanitizer sees them.
+// Runs that are large enough for threads to share the coordinator's work, so that ThreadSanitizer sees it.
 #include "stakemine/experiment/simulate.hpp"
 
 #include <gtest/gtest.h>
@@ -31,6 +31,26 @@ TEST(LargeRun, DoesNotDependOnThreads) {
   EXPECT_GT(single_thread.rounds.back()["accepted_results"].value(), 8192);
   EXPECT_EQ(single_thread.summary.digest, many.summary.digest);
   EXPECT_EQ(single_thread.summary.metrics, many.summary.metrics);
+}
+
+// Hundreds of messages arrive within one latency. The run ends while backups are still under way.
+constexpr const char* kBusyQueue = R"({
+  "seed": 1,
+  "rounds": 2,
+  "task": {"type": "synthetic", "shards": 12000, "shard_work": "0.1 Gflop", "result_size": "30 kB"},
+  "miners": [{"count": 1000, "cores": 2, "speed": {"type": "lognormal", "median": "1 Gflop/s", "sigma": 0.5}}],
+  "network": {"link": {"latency": "100 ms"}},
+  "protocol": {"dispatch": {"queue": "shared", "backups": 2}}
+})";
+
+TEST(LargeRun, SolvesTheLinksAheadWithTheSameResult) {
+  ExperimentConfig config = read_config_text(kBusyQueue, "test.json");
+  config.runtime.threads = 1;
+  const RunResult single_thread = simulate(config);
+  config.runtime.threads = 2;
+  const RunResult two_threads = simulate(config);
+  EXPECT_EQ(single_thread.summary.digest, two_threads.summary.digest);
+  EXPECT_EQ(single_thread.summary.metrics, two_threads.summary.metrics);
 }
 
 }  // namespace
