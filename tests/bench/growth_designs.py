@@ -76,6 +76,11 @@ def skewed_stakes(miners: int) -> Config:
     return {"miners": [group("miners", miners, stake={"type": "pareto", "minimum": 1, "alpha": 1.5})]}
 
 
+def five_machines(cores: int) -> Config:
+    """Grows the cores of five miners instead of the number of miners."""
+    return {"miners": [group("miners", 5, cores=max(1, cores // 5))], "task": {"shards_per_miner": cores}}
+
+
 def four_cores(miners: int) -> Config:
     return {"miners": [group("miners", miners, cores=4)]}
 
@@ -176,6 +181,7 @@ LINEAR: dict[str, list[Change]] = {
     "dispatch": [shards, DISPATCH],
     "dispatch-backups": [shards, protocol(dispatch={"backups": 1})],
     "dispatch-per-core": [shards, four_cores, protocol(dispatch={"per_core": True})],
+    "backups-many-cores": [shards, five_machines, protocol(dispatch={"queue": "shared", "backups": 4})],
     "dispatch-prefetch": [shards, protocol(dispatch={"prefetch": 2})],
     "dispatch-majority": [shards, DISPATCH, protocol(verification="majority")],
     "dispatch-churn": [shards, DISPATCH, churn("crash")],

@@ -42,7 +42,8 @@ void LinkWindows::pass_on(Departures& departures) {
   // causes this: after weeks of virtual time, the network's solver is coarser than a nanosecond.
   const VirtualTime earliest = solved_until_ - layers_.links.lookahead();
   for (engine::Message& message : messages) message.time = std::max(message.time, earliest);
-  if (!takes_any_order_) std::sort(messages.begin(), messages.end(), engine::CommitOrder{});
+  const bool is_in_order = takes_any_order_ || std::ranges::is_sorted(messages, engine::CommitOrder{});
+  if (!is_in_order) std::ranges::sort(messages, engine::CommitOrder{});
   layers_.transport.send(messages);
   messages.clear();
 }

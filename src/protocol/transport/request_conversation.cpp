@@ -53,6 +53,8 @@ void RequestConversation::begin(Post& post, VirtualTime now) {
 std::optional<std::uint32_t> RequestConversation::target_of(const Errand& errand) const {
   if (errand.tag != tag_) return std::nullopt;
   const auto targets = round_.request.targets;
+  // The engine's post does not give the slot back, so its errands need a search.
+  if (errand.slot < targets.size() && targets[errand.slot] == errand.target) return errand.slot;
   return static_cast<std::uint32_t>(std::ranges::lower_bound(targets, errand.target) - targets.begin());
 }
 
