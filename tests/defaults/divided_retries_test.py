@@ -124,6 +124,13 @@ class Retries(unittest.TestCase):
         result = run(100, miners, [crash("first", 5), crash("second", 105)], deadline=100, reassign=2)
         self.assert_complete(result, 200 + 40)
 
+    def test_the_others_take_what_does_not_fit_into_a_large_share(self) -> None:
+        # By stake, the large survivor would get 135 of the 150 lost shards, but it can only compute 90.
+        miners = [{}, {"stake": 9}, {"name": "dead", "stake": 15, "speed": "15 Gflop/s"}]
+        result = run(250, miners, [crash("dead", 0)], deadline=100, reassign=1)
+        self.assert_complete(result, 100 + 90)
+        self.assertEqual(retried_shards(result), [60, 90])
+
     def test_a_retry_with_ample_time_loses_nothing(self) -> None:
         for number in range(4 * len(DESIGNS)):
             config = random_network(number)
@@ -161,6 +168,40 @@ class LargeOutages(unittest.TestCase):
         # Each of the four missing results needs 10 s of work, and 8.4 s on the link.
         for deadline_s in (19, 25, 30, 35):
             self.assertEqual(self.lost({"shards": 50, "result_size": 1e8}, {}, deadline_s, attempts=4), 0, deadline_s)
+
+
+class SharedLinks(unittest.TestCase):
+    """A result needs 1 s on a link of 1 Gbit/s, and a shard needs 1 s."""
+
+    def run_round(self, shards, alive, dead, network, **protocol):
+        config = {
+            "rounds": 1,
+            "task": {"type": "synthetic", "shards": shards, "shard_work": "1 Gflop", "result_size": "125 MB"},
+            "miners": [{"count": alive}, {"name": "dead", "count": dead}],
+            "network": {"tcp": False, "link": {"bandwidth": 1e9, "latency": 0.001}, **network},
+            "faults": {"churn": [crash("dead", 0)]},
+            "protocol": protocol,
+        }
+        return WholeRun(PROGRAM, config).summary
+
+    def test_a_share_leaves_time_for_the_results_of_the_others(self):
+        # The survivors compute 100 shards in 10 s, and then need 10 s on the hub's link.
+        for deadline_s in (21, 24, 28, 33):
+            summary = self.run_round(300, 10, 20, {"hub": {"bandwidth": 1e9}}, deadline=deadline_s, reassign=2)
+            self.assertEqual(summary["lost_share"], 0, deadline_s)
+            self.assertAlmostEqual(summary["round_s"], deadline_s + 20 + 20, delta=0.1)
+
+    def test_retries_learn_of_a_full_link_between_regions(self):
+        regions = [{"name": "home", "share": 0}, {"name": "far", "share": 1, "uplink": 1e9}]
+        network = {"type": "regions", "regions": regions, "latency": 0.001, "hub": {"bandwidth": 1e11}}
+        for deadline_s in (21, 24, 28, 33, 38):
+            summary = self.run_round(300, 10, 20, network, deadline=deadline_s, reassign=3)
+            self.assertEqual(summary["lost_share"], 0, deadline_s)
+
+    def test_a_full_hub_keeps_a_retry_to_few_miners(self):
+        # With k miners, the retry takes 100 / k + k seconds, which is at least 20.
+        summary = self.run_round(10_000, 99, 1, {"hub": {"bandwidth": 1e9}}, deadline=250, reassign=1)
+        self.assertLess(summary["round_s"], 250 + 1.1 * 20)
 
 
 if __name__ == "__main__":

@@ -57,6 +57,10 @@ class TreeWaits(unittest.TestCase):
         self.assert_round(run({"aggregators": 4}, {"speed": 1e9 / 15.5}, 20), 0, 15.5 + 1)
         self.assert_round(run({"aggregators": 4}, {"speed": 1e9 / 15.7}, 20), 1, 19.6 - 4 + 1)
 
+    def test_a_run_names_the_cutoff_that_has_cost_it_an_update(self) -> None:
+        self.assertIn("aggregator's cutoff", run({"aggregators": 4}, {"speed": 1e9 / 15.7}, 20).findings)
+        self.assertNotIn("aggregator's cutoff", run({"aggregators": 4}, {}, 20, faults=DEAD).findings)
+
     def test_an_aggregator_without_any_update_waits_on(self) -> None:
         self.assert_round(run({"aggregators": 4}, {}, 5.1), 0, 1 + 4)
 

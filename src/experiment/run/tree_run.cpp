@@ -54,9 +54,9 @@ std::string explain_late_updates(const ExperimentConfig& config, const network::
   const auto share = [&](std::uint64_t updates) { return static_cast<double>(updates) / assignments; };
   const network::TreeLateness late = tree.lateness();
   const std::uint64_t at_deadline = late.held + late.on_the_way;
-  // A wait is there to cut off a few miners.
   const bool has_wait = config.exchange.may_end_early();
-  if (late.after_wait > at_deadline && share(late.after_wait) > kToleratedLoss) {
+  const double tolerated = has_wait ? kToleratedLoss : kNotableShare;  // A wait is there to cut off a few miners.
+  if (late.after_wait > at_deadline && share(late.after_wait) > tolerated) {
     if (has_wait) return "updates missed their aggregator's wait (/exchange/wait)";
     return "updates missed their aggregator's cutoff, which leaves time for the sums to meet /protocol/deadline";
   }

@@ -1,23 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/dispatch/extra_work.hpp"
 
+#include "stakemine/protocol/messages.hpp"
 #include "stakemine/stake/uint128.hpp"
 
 #include "core/sort_by_key.hpp"
 #include "core/tie_rank.hpp"
 #include "protocol/append_update.hpp"
-#include "protocol/books/held_results.hpp"
 #include "protocol/checks/copy_dealer.hpp"
-#include "protocol/dispatch/shard_lengths.hpp"
 #include "protocol/run_parts.hpp"
 #include "stake/weighting/capped_share.hpp"
 
 #include <algorithm>
 #include <cmath>
-#include <numeric>
 #include <utility>
 
 namespace stakemine::protocol {
+namespace {
+
+// Returns ⌈shards · allocation / allocated⌉.
+std::uint64_t part_of_retry(std::uint64_t shards, std::uint64_t allocation, std::uint64_t allocated) {
+  return static_cast<std::uint64_t>((stake::Uint128{allocation} * shards + allocated - 1) / allocated);
+}
+
+}  // namespace
 
 std::uint64_t largest_piece(const ProtocolConfig& protocol, const Verification* rule,
                             std::span<const std::uint64_t> stakes, std::uint64_t shards, double maximum_share) {
@@ -77,10 +83,14 @@ void ExtraWork::add_retry(RoundState& round, MinerIndex miner, ShardRange shards
   append_update({miner, shards}, ModelCopies::one, parts_.workload, parts_.assigner, round.plan, round.assignments);
 }
 
-void ExtraWork::note_first_responses(std::span<const VirtualTime> arrivals, VirtualTime sent) {
-  slowest_response_s_ = 0;
-  for (const VirtualTime arrival : arrivals)
-    if (arrival != kNever) slowest_response_s_ = std::max(slowest_response_s_, seconds(arrival - sent));
+void ExtraWork::note_first_responses(const Assignments& asked, std::span<const VirtualTime> arrivals,
+                                     VirtualTime sent) {
+  response_s_.assign(parts_.population.size(), 0);
+  for (std::size_t assignment = 0; assignment < arrivals.size(); ++assignment) {
+    if (arrivals[assignment] == kNever) continue;
+    response_s_[miner_of(asked.actor[assignment])] = seconds(arrivals[assignment] - sent);
+  }
+  slowest_response_s_ = std::ranges::max(response_s_);
 }
 
 std::uint64_t ExtraWork::allocated_shards(MinerIndex miner) const {
@@ -96,66 +106,6 @@ std::uint64_t ExtraWork::room_of(MinerIndex miner) const {
   const double allocations_in_deadline = std::max(1.0, *deadline_s / slowest_response_s_);
   const double room = static_cast<double>(allocated_shards(miner)) * allocations_in_deadline;
   return static_cast<std::uint64_t>(std::min(room, static_cast<double>(parts_.workload.shards())));
-}
-
-double ExtraWork::declared_s(MinerIndex miner, const RetryLoad& load) const {
-  const Workload& workload = parts_.workload;
-  const Population& population = parts_.population;
-  const ShardRange range{.first = 0, .count = load.shards};
-  const std::uint64_t result_bytes = parts_.setup.protocol.accumulate ? kReceiptBytes : workload.update_message_bytes();
-  const double transfers_s = population.transmission_s(
-      miner, {.to_node = static_cast<double>(bytes_at_mean_length(workload, range)),
-              .from_node = static_cast<double>(load.results) * static_cast<double>(result_bytes)});
-  const double flops = flops_at_mean_length(workload, miner, range);
-  const double compute_s = population.usual_compute_s({.miner = miner, .flops = flops, .shards = load.shards});
-  return 2 * population.latency_s[miner] + transfers_s + compute_s;
-}
-
-bool ExtraWork::can_repeat_in_time(MinerIndex miner, std::uint64_t shards, std::uint64_t largest_range) const {
-  constexpr double kShareOfDeadline = 0.8;  // The rest is a margin for shared links and slowdowns.
-  const std::optional<double> deadline_s = parts_.setup.protocol.deadline_s;
-  if (!deadline_s) return true;
-  // The miner sends a result for each lost range of which it gets a part.
-  const std::uint64_t results = (shards + largest_range - 1) / largest_range;
-  return declared_s(miner, {.shards = shards, .results = results}) <= kShareOfDeadline * *deadline_s;
-}
-
-std::uint64_t ExtraWork::shards_that_fit(MinerIndex miner, const RetryLoad& before, std::uint64_t offered) const {
-  constexpr double kShareOfDeadline = 0.9;  // The rest is a margin for TCP's headers and slow start.
-  const std::optional<double> deadline_s = parts_.setup.protocol.deadline_s;
-  if (!deadline_s) return offered;
-  const auto fits = [&](std::uint64_t shards) {
-    const RetryLoad load{.shards = before.shards + shards, .results = before.results + 1};
-    return declared_s(miner, load) <= kShareOfDeadline * *deadline_s;
-  };
-  if (fits(offered)) return offered;
-  // A first result may always be as large as the miner's own. Search the largest size that fits by bisection.
-  std::uint64_t fitting = before.results == 0 ? std::min(offered, allocated_shards(miner)) : 0;
-  std::uint64_t too_many = offered + 1;
-  while (fitting + 1 < too_many) {
-    const std::uint64_t middle = std::midpoint(fitting, too_many);
-    if (fits(middle)) {
-      fitting = middle;
-    } else {
-      too_many = middle;
-    }
-  }
-  return fitting;
-}
-
-void ExtraWork::fill_share(RoundState& round, const RetryShare& share, std::vector<LostWork>& lost) const {
-  const auto& [miner, shards] = share;
-  RetryLoad load;
-  while (load.shards < shards) {
-    ShardRange& range = lost.back().shards;
-    const std::uint64_t offered = std::min(shards - load.shards, range.count);
-    const std::uint64_t taken = shards_that_fit(miner, load, offered);
-    if (taken > 0) add_retry(round, miner, cut_front(range, taken));
-    if (range.count == 0) lost.pop_back();
-    if (taken < offered) return;  // One late reply would lose the whole share.
-    load.shards += taken;
-    ++load.results;
-  }
 }
 
 bool ExtraWork::retry_fits_cap(MinerIndex miner) const {
@@ -190,51 +140,99 @@ std::vector<MinerIndex> ExtraWork::rank_for_retries(Round round, std::vector<Min
   return miners;
 }
 
-bool ExtraWork::gains_by_dividing(MinerIndex miner, std::uint64_t shards) const {
+std::size_t ExtraWork::wanted_helpers(std::span<const MinerIndex> ranked, const RetryPlan& plan,
+                                      const RetryTimes& times) const {
   // Each further miner costs a model and a result on the hub's link, and could fail too. So it must save notable time.
   constexpr double kNotableFactor = 1.5;
-  const double least_s = declared_s(miner, {.shards = 1, .results = 1});
-  return declared_s(miner, {.shards = shards, .results = 1}) > kNotableFactor * least_s;
-}
-
-std::uint64_t ExtraWork::share_retries(std::span<const MinerIndex> ranked, std::uint64_t shards,
-                                       const ShareLimit& limit, std::vector<RetryShare>& shares) const {
+  const MinerIndex first = ranked.front();
   std::size_t chosen = 0;
   std::uint64_t allocated = 0;  // to the chosen miners
-  const auto part_of = [&](MinerIndex miner) {
-    return static_cast<std::uint64_t>((stake::Uint128{allocated_shards(miner)} * shards + allocated - 1) / allocated);
-  };
   // Choose the first miners whose allocations together cover the shards, and further ones while that saves time.
   // A miner without shards may be down unnoticed, so it helps only if it is needed.
   const auto is_wanted = [&](MinerIndex miner) {
-    if (allocated < shards) return true;
-    if (shards == 0 || parts_.assigner.shards()[miner] == 0 || !retry_fits_cap(miner)) return false;
-    return gains_by_dividing(ranked.front(), part_of(ranked.front()));
+    if (allocated < plan.lost_shards) return true;
+    if (parts_.assigner.shards()[miner] == 0 || !retry_fits_cap(miner)) return false;
+    const std::uint64_t part = part_of_retry(plan.lost_shards, allocated_shards(first), allocated);
+    const std::size_t sharers = plan.sharers + chosen;
+    const double least_s = times.declared_s(first, {.shards = 1, .results = 1}, sharers);
+    return times.declared_s(first, {.shards = part, .results = 1}, sharers) > kNotableFactor * least_s;
   };
   while (chosen < ranked.size() && is_wanted(ranked[chosen])) {
     allocated += allocated_shards(ranked[chosen]);
     ++chosen;
   }
+  return chosen;
+}
 
-  // Give each of them ⌈shards · allocation / allocated⌉, as far as the limit allows. `shards` and `allocated` count
-  // only what remains for this miner and the later ones.
-  for (const MinerIndex miner : ranked.first(chosen)) {
-    const std::uint64_t share = limit(miner, part_of(miner));
-    shares.emplace_back(miner, share);
-    shards -= share;
-    allocated -= allocated_shards(miner);
+void ExtraWork::give(RetryHelper& helper, std::uint64_t shards, RetryPlan& plan, const RetryTimes& times) const {
+  while (shards > 0) {
+    ShardRange& range = plan.lost.back().shards;
+    const std::uint64_t offered = std::min(shards, range.count);
+    const std::uint64_t taken = times.shards_that_fit(helper, offered, plan.sharers);
+    if (taken == 0) return;
+    plan.taken.push_back({helper.miner, cut_front(range, taken)});
+    if (range.count == 0) plan.lost.pop_back();
+    plan.lost_shards -= taken;
+    helper.load.shards += taken;
+    ++helper.load.results;
+    if (taken < offered) return;
+    shards -= taken;
   }
-  return shards;
+}
+
+ExtraWork::RetryPlan ExtraWork::share_among(std::span<const MinerIndex> miners, Record record, RetryPlan plan,
+                                            const RetryTimes& times) const {
+  // Divide the shards in proportion to the allocations. The two counts hold only what remains for the later miners.
+  std::uint64_t shards = plan.lost_shards;
+  std::uint64_t allocated = 0;
+  for (const MinerIndex miner : miners) allocated += allocated_shards(miner);
+  std::vector<std::pair<RetryHelper, std::uint64_t>> shares;
+  shares.reserve(miners.size());
+  for (const MinerIndex miner : miners) {
+    const double response_s = response_s_[miner] > 0 ? response_s_[miner] : slowest_response_s_;
+    const RetryHelper helper{.miner = miner, .allocation = allocated_shards(miner), .first_response_s = response_s};
+    const std::uint64_t part = part_of_retry(shards, helper.allocation, allocated);
+    shares.emplace_back(helper, part);
+    shards -= part;
+    allocated -= helper.allocation;
+  }
+  sort_by_key(shares, [](const auto& share) { return share.first.miner; });
+  plan.sharers += std::min<std::uint64_t>(miners.size(), plan.lost_shards);
+
+  // Give each miner its part. Trust its declared speed only if it has not failed, and if the deadline is far.
+  for (auto& [helper, part] : shares) {
+    const RetryLoad load{.shards = part, .results = (part + plan.largest_range - 1) / plan.largest_range};
+    helper.is_doubted = record == Record::has_failed || !times.is_far_from_deadline(helper.miner, load, plan.sharers);
+    give(helper, part, plan, times);
+  }
+
+  // Fill up the miners with what the others could not take. This brings them near the deadline.
+  for (auto& [helper, part] : shares) {
+    helper.is_doubted = true;
+    give(helper, plan.lost_shards, plan, times);
+  }
+  return plan;
+}
+
+ExtraWork::RetryPlan ExtraWork::share_among_wanted(std::span<const MinerIndex> ranked, Record record,
+                                                   RetryPlan plan) const {
+  if (ranked.empty() || plan.lost_shards == 0) return plan;
+  const RetryTimes times{parts_, ranked.front()};
+  const std::size_t wanted = wanted_helpers(ranked, plan, times);
+  RetryPlan of_wanted = share_among(ranked.first(wanted), record, plan, times);
+  if (of_wanted.lost_shards == 0 || wanted == ranked.size()) return of_wanted;
+  RetryPlan of_all = share_among(ranked, record, std::move(plan), times);
+  if (of_all.lost_shards < of_wanted.lost_shards) return of_all;
+  return of_wanted;  // The hub's link is the limit.
 }
 
 std::vector<LostWork> ExtraWork::divide(RoundState& round, std::vector<LostWork> lost,
                                         std::vector<MinerIndex> responsive, std::span<const MinerIndex> idle,
                                         std::span<const MinerIndex> failed) const {
-  std::uint64_t lost_shards = 0;
-  std::uint64_t largest_range = 1;
-  for (const LostWork& work : lost) {
-    lost_shards += work.shards.count;
-    largest_range = std::max(largest_range, work.shards.count);
+  RetryPlan plan{.lost = std::move(lost)};
+  for (const LostWork& work : plan.lost) {
+    plan.lost_shards += work.shards.count;
+    plan.largest_range = std::max(plan.largest_range, work.shards.count);
   }
   std::vector<MinerIndex> reliable;
   std::vector<MinerIndex> doubtful;
@@ -243,21 +241,14 @@ std::vector<LostWork> ExtraWork::divide(RoundState& round, std::vector<LostWork>
     (has_failed ? doubtful : reliable).push_back(miner);
   }
 
-  // A miner that has failed may be down, or slower than it declares. It gets only what the others cannot take, and no
-  // more than its room.
-  const auto within_room = [this](MinerIndex miner, std::uint64_t part) { return std::min(part, room_of(miner)); };
-  const auto within_deadline = [&](MinerIndex miner, std::uint64_t part) {
-    return can_repeat_in_time(miner, part, largest_range) ? part : within_room(miner, part);
-  };
-  std::vector<RetryShare> shares;
-  const std::uint64_t rest = share_retries(reliable, lost_shards, within_deadline, shares);
-  share_retries(doubtful, rest, within_room, shares);
-  std::ranges::sort(shares);
+  // A miner that has failed may be down, or slower than it declares. It gets only what the others cannot take.
+  plan = share_among_wanted(reliable, Record::reliable, std::move(plan));
+  plan = share_among_wanted(doubtful, Record::has_failed, std::move(plan));
 
-  // Fill each miner's share from the lost ranges, beginning with the last range.
+  sort_by_key(plan.taken, [](const LostWork& work) { return work.miner; });
   round.assignments.restart(round.plan.size());
-  for (const RetryShare& share : shares) fill_share(round, share, lost);
-  return lost;
+  for (const LostWork& work : plan.taken) add_retry(round, work.miner, work.shards);
+  return std::move(plan.lost);
 }
 
 }  // namespace stakemine::protocol

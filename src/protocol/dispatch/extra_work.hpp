@@ -2,19 +2,20 @@
 /// Sizes the work that miners get besides their own shards, in proportion to their own shares: retries, unless they are
 /// whole, and copies for verification under /protocol/pieces.
 ///
-/// A retry sends all lost shards, unless a miner's part may miss the deadline, to judge by its declared speed and link,
-/// and by the responses to the first request. What nobody can take waits for the next request, which uses up one of
-/// the attempts that `reassign` allows. The round waits for all retries, even if the config sets a quorum.
+/// A retry sends all lost shards, unless a miner's part may miss the deadline (retry_times.hpp). The other miners then
+/// take the rest. What nobody can take waits for the next request, which uses up one of the attempts that `reassign`
+/// allows. The round waits for all retries, even if the config sets a quorum.
 #pragma once
 
 #include "stakemine/protocol/protocol_config.hpp"
 #include "stakemine/protocol/redundancy.hpp"
 #include "stakemine/protocol/round_state.hpp"
 
+#include "protocol/dispatch/retry_times.hpp"
+
+#include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <span>
-#include <utility>
 #include <vector>
 
 namespace stakemine::protocol {
@@ -49,8 +50,8 @@ class ExtraWork {
   void add_retry(RoundState& round, MinerIndex miner, ShardRange shards) const;
 
   /// Learns from the round's first request how much work fits into the deadline.
-  void note_first_responses(std::span<const VirtualTime> arrivals, VirtualTime sent);
-  /// Returns the miner's *room*: the number of shards, at least 1, that it can safely get in one further request. It is
+  void note_first_responses(const Assignments& asked, std::span<const VirtualTime> arrivals, VirtualTime sent);
+  /// Returns the miner's *room*: the number of shards, at least 1, that it can safely check in one request. It is
   /// the same multiple of every miner's allocation, so a cheat gains nothing by responding quickly.
   [[nodiscard]] std::uint64_t room_of(MinerIndex miner) const;
 
@@ -63,32 +64,29 @@ class ExtraWork {
                                              std::span<const MinerIndex> failed) const;
 
  private:
-  using RetryShare = std::pair<MinerIndex, std::uint64_t>;  // a miner, and the number of lost shards that it gets
-  struct RetryLoad {
-    std::uint64_t shards = 0;
-    std::uint64_t results = 0;
+  /// Holds a retry while it is planned.
+  struct RetryPlan {
+    std::vector<LostWork> lost{};  ///< what nobody has taken yet
+    std::uint64_t lost_shards = 0;
+    std::uint64_t largest_range = 1;  ///< of those that were lost at first
+    std::vector<LostWork> taken{};    ///< with the miners that repeat them
+    std::size_t sharers = 0;          ///< the number of miners among which it was divided
   };
-  // Returns how many shards of its part a miner may get.
-  using ShareLimit = std::function<std::uint64_t(MinerIndex miner, std::uint64_t part)>;
+  enum class Record : std::uint8_t { reliable, has_failed };
 
   /// Returns the miners that may get retries, the most suitable first. The lists are those of divide().
   [[nodiscard]] std::vector<MinerIndex> rank_for_retries(Round round, std::vector<MinerIndex> responsive,
                                                          std::span<const MinerIndex> idle) const;
-  /// Whether so many shards take the miner notably longer than a single one, with its messages.
-  [[nodiscard]] bool gains_by_dividing(MinerIndex miner, std::uint64_t shards) const;
-  /// Divides so many shards among the first of the ranked miners, and appends their shares. Returns the number of
-  /// shards that are left.
-  std::uint64_t share_retries(std::span<const MinerIndex> ranked, std::uint64_t shards, const ShareLimit& limit,
-                              std::vector<RetryShare>& shares) const;
-  /// Gives the miner its share from the last of the lost ranges, as far as it can meet the deadline.
-  void fill_share(RoundState& round, const RetryShare& share, std::vector<LostWork>& lost) const;
-  /// Returns how many of the offered shards the miner can add to its load, as one further result.
-  [[nodiscard]] std::uint64_t shards_that_fit(MinerIndex miner, const RetryLoad& before, std::uint64_t offered) const;
-  /// Returns the time that the load takes at the miner's declared speed, if it has its link to itself.
-  [[nodiscard]] double declared_s(MinerIndex miner, const RetryLoad& load) const;
-  /// Whether the miner's declared speed and link suffice to repeat so many shards well within the deadline.
-  /// \param largest_range is the number of shards in the largest lost result.
-  [[nodiscard]] bool can_repeat_in_time(MinerIndex miner, std::uint64_t shards, std::uint64_t largest_range) const;
+  /// Returns how many of the ranked miners should share the plan's lost shards.
+  [[nodiscard]] std::size_t wanted_helpers(std::span<const MinerIndex> ranked, const RetryPlan& plan,
+                                           const RetryTimes& times) const;
+  /// Gives the plan's lost shards to the wanted miners, or to all of them if they can take more.
+  [[nodiscard]] RetryPlan share_among_wanted(std::span<const MinerIndex> ranked, Record record, RetryPlan plan) const;
+  /// Divides the plan's lost shards among exactly these miners, as far as they can take them.
+  [[nodiscard]] RetryPlan share_among(std::span<const MinerIndex> miners, Record record, RetryPlan plan,
+                                      const RetryTimes& times) const;
+  /// Gives the helper up to so many shards from the last of the lost ranges, as far as it can meet the deadline.
+  void give(RetryHelper& helper, std::uint64_t shards, RetryPlan& plan, const RetryTimes& times) const;
   /// Whether the miner stays within the cap on one miner's share of the shards, even if a retry doubles its work.
   [[nodiscard]] bool retry_fits_cap(MinerIndex miner) const;
   /// Returns the miner's shards in the round's allocation. If it has none, returns its quota, but at least 1.
@@ -97,7 +95,9 @@ class ExtraWork {
   [[nodiscard]] ShardRange cut_front(ShardRange& rest, std::uint64_t most) const;
 
   const RunParts& parts_;
-  double slowest_response_s_ = 0;  // to the round's first request; 0 if none has arrived
+  // These times are those of the round's first request. They are 0 where no response has arrived.
+  std::vector<double> response_s_;  // [miners]
+  double slowest_response_s_ = 0;
 };
 
 }  // namespace stakemine::protocol

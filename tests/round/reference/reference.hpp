@@ -135,7 +135,7 @@ using Assignments = std::map<const Node*, std::vector<Range>>;
 struct Helper {
   const Node* miner = nullptr;
   std::uint64_t allocation = 0;  ///< its own shards in this round
-  std::uint64_t room = 0;        ///< the shards that fit into the deadline, judging by the round's first request
+  double first_response_s = 0;   ///< its own or else the slowest one; 0 if nobody has responded
   bool has_failed = false;       ///< in this round
   bool has_own_shards = true;    ///< false: `allocation` is its quota
 };
