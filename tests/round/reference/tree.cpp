@@ -72,7 +72,8 @@ bool aggregate(const Network& network, std::size_t round, Position parent, Call&
       parent.level == 1 ? quorum_of(network, parent_call.below.size()) : parent_call.below.size();
   std::size_t updates = 0;
   const bool has_cutoff = network.wait_s == kNever && network.deadline_s != kNever;
-  const double forwards_s = has_cutoff ? network.round_began_s + cutoff_s(network, parent.level) : kNever;
+  const double turn_s = 1e-6 * static_cast<double>(parent.index);  // Simultaneous sums are handled by number.
+  const double forwards_s = has_cutoff ? network.round_began_s + cutoff_s(network, parent.level) + turn_s : kNever;
   while (updates < needed && caller.next_response(std::min(limit_s, fails_s))) {
     ++updates;
     if (now_s() < forwards_s) limit_s = std::min(limit_s, forwards_s);
