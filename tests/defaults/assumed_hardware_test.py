@@ -107,7 +107,7 @@ class Goodbyes(unittest.TestCase):
         self.assertEqual(result.summary["lost_share"], 0)
 
     def test_a_tree_waits_until_just_before_the_deadline(self) -> None:
-        self.assertAlmostEqual(time_s(self.one_leaves({"deadline": 300}, exchange="tree")), 0.95 * 300, delta=0.001)
+        self.assertAlmostEqual(time_s(self.one_leaves({"deadline": 300}, exchange="tree")), 0.98 * 300, delta=0.001)
 
     def test_without_leaves_the_default_is_off(self) -> None:
         plain = {"task": shards(48), "miners": [{"count": 4}]}

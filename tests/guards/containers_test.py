@@ -119,7 +119,7 @@ class Containers(ProgramTest):
                 self.assertEqual(outcomes, outcomes[:1] * 3)
 
     def test_work_that_cannot_go_on_names_the_option(self):
-        for words, threads in (*((words, 2) for words in self.studies), (WALL, 1), (WALL, 32)):
+        for words, threads in (*((words, 1) for words in self.studies), (WALL, 1), (WALL, 32)):
             with self.subTest(words[0], threads=threads):
                 done = self.on_server(64, *words, "--threads", "64", threads=threads, status=1)
                 self.assertIn("lower --threads", done.stderr.splitlines()[-1])

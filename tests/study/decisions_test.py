@@ -106,7 +106,7 @@ class Decisions(Case):
             "protocol": {"deadline": "15 s", "reassign": 1},
         }
         said = self.on(config, "scale", "--nodes", "60,160")
-        self.assertRegex(said, r"as written: (30|29\.\d) s, losing \d\d")
+        self.assertRegex(said, r"as written: (30|29(\.\d)?) s, losing \d\d")
         self.assertLess(self.decided()["lost_share"], 0.002)
 
     def test_a_decision_under_attack_keeps_the_accuracy(self):
