@@ -89,6 +89,12 @@ class RareThings(Case):
         self.write("out/decision.json", network | standard)
         self.assertLess(decided_s, 1.1 * self.replayed_s(), self.said)
 
+    def test_a_queue_that_gains_only_with_sums(self):
+        task = TASK | {"shards": 500, "shard_time": "4 s", "result_size": "20 MB", "reference_speed": "1 Gflop/s"}
+        miners = [{"count": 12}, {"count": 4, "speed": "10 Gflop/s"}]
+        self.scale({"rounds": 3, "task": task, "miners": miners, "network": {"hub": {"bandwidth": "200 Mbit/s"}}}, "--nodes=4,16,64")
+        self.assertLess(self.replayed_s(), 30, self.said)  # Work by speed alone needs 43 s.
+
     def test_a_standard_design_beyond_the_budget_is_named(self):
         self.scale(CRASHES, *LARGE, "--budget=1000")
         self.assertRegex(self.said, r"untried .*guided self-scheduling at 320 nodes")

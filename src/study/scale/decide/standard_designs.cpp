@@ -53,19 +53,27 @@ Screened work_by_speed(Screening& screening, std::span<const StandardBase> bases
   return best;
 }
 
-Screened guided_with_backups(Screening& screening, std::span<const StandardBase> bases, DesignRole role) {
-  const NamedValues values{{Setting::queue, "guided"},
-                           {Setting::weighting, "speed"},
-                           {Setting::prefetch, "1"},
-                           {Setting::backups, "4"},
-                           {Setting::heartbeats, "on"}};
-  return on_best_base(screening, values, bases, role);
+NamedValues guided_with_backups() {
+  return {{Setting::queue, "guided"},
+          {Setting::weighting, "speed"},
+          {Setting::prefetch, "1"},
+          {Setting::backups, "4"},
+          {Setting::heartbeats, "on"}};
 }
 
 }  // namespace
 
 std::vector<Screened> standard_designs(Screening& screening, std::span<const StandardBase> bases, DesignRole role) {
-  return {work_by_speed(screening, bases, role), guided_with_backups(screening, bases, role)};
+  const Screened plain = work_by_speed(screening, bases, role);
+  NamedValues values = guided_with_backups();
+  const Screened queue = on_best_base(screening, values, bases, role);
+  if (!queue.is_usable() || queue.effective_time <= plain.effective_time) return {plain, queue};
+
+  // The queue may be slower only because each chunk uploads a result.
+  values.push_back({Setting::sums, "on"});
+  const Screened with_sums = on_best_base(screening, values, bases, role);
+  if (with_sums.effective_time >= plain.effective_time) return {plain, queue};
+  return {plain, queue, with_sums};
 }
 
 }  // namespace stakemine::study

@@ -4,7 +4,8 @@
 ///
 /// 1. Work by speed with D'Hondt's rule, without a queue. If ties would make that depend on the order of the groups,
 ///    the rounding stays as it is.
-/// 2. Work by speed with the queue `guided`, a prefetch of 1, four backups and heartbeats.
+/// 2. Work by speed with the queue `guided`, a prefetch of 1, four backups and heartbeats. If that is slower than the
+///    first design, it is also tried with `accumulate`.
 ///
 /// Under faults, both have a fitted deadline and retries, and in a tree a fitted wait.
 #pragma once
