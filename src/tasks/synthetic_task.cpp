@@ -118,7 +118,7 @@ const config::ObjectDescription& SyntheticTask::Options::description() {
                              "Size of a shard in an assignment.",
                              {.dimension = Dimension::size, .range = config::between(0, kMostShardSize_bytes)}})
           .field("result_size", &Options::result_size_bytes,
-                 "Size of one reply, however many shards it covers. For a result of this size for each shard, set "
+                 "Size of one result, however many shards it covers. For a result of this size for each shard, set "
                  "/protocol/dispatch/chunk to 1. Also set /protocol/dispatch/steal to false, if the work shall still "
                  "be divided by stake.",
                  {.dimension = Dimension::size, .range = config::between(0, 1e15)})

@@ -51,7 +51,7 @@ def retried_shards(result: WholeRun) -> list[int]:
 def random_network(number: int) -> Config:
     """Most miners fail at once, and three survive. The deadline allows any of them to repeat all work.
 
-    Every miner has a shard. One without any could be down unnoticed, and lose a retry.
+    Every miner has a shard, so the survivors have responded.
     """
     draw = random.Random(number)
     groups = [
@@ -131,6 +131,12 @@ class Retries(unittest.TestCase):
         self.assert_complete(result, 100 + 90)
         self.assertEqual(retried_shards(result), [60, 90])
 
+    def test_the_last_retry_prefers_miners_that_have_responded(self) -> None:
+        # Half of the miners have no shard, and most of them are down.
+        result = run(20, [{"count": 10}, {"name": "dead", "count": 30}], [crash("dead", 0)], deadline=1000, reassign=1)
+        self.assertGreater(result.summary["faults"]["reassigned_shards"], 10)
+        self.assertEqual(result.summary["lost_share"], 0)
+
     def test_a_retry_with_ample_time_loses_nothing(self) -> None:
         for number in range(4 * len(DESIGNS)):
             config = random_network(number)
@@ -141,7 +147,7 @@ class Retries(unittest.TestCase):
 
 
 class LargeOutages(unittest.TestCase):
-    def lost(self, task, machine, deadline_s, attempts):
+    def lost(self, task, machine, deadline_s, attempts, **others):
         """Four of five miners crash, and the last one must repeat their work in several attempts."""
         config = {
             "rounds": 1,
@@ -150,7 +156,7 @@ class LargeOutages(unittest.TestCase):
             "faults": {"churn": [{"type": "window", "from": 2, "groups": ["gone"]}]},
             "protocol": {"deadline": deadline_s, "reassign": attempts},
         }
-        return WholeRun(PROGRAM, config).summary["lost_share"]
+        return WholeRun(PROGRAM, config | others).summary["lost_share"]
 
     def test_a_share_leaves_time_for_its_last_wave_of_shards(self):
         # Eight cores need 40 s for the 320 missing shards.
@@ -158,11 +164,27 @@ class LargeOutages(unittest.TestCase):
             self.assertEqual(self.lost({"shards": 400}, {"cores": 8}, deadline_s, attempts=3), 0, deadline_s)
 
     def test_a_share_near_the_deadline_follows_the_first_response(self):
-        # The missing shards need 40 s of the 47 s. At a slowdown of 1.25, only 47 / 1.25 of them fit.
+        # The missing shards need 40 s of the 47 s. At a slowdown of 1.25, only 0.9 * 47 / 1.25 of them fit.
         task = {"shards": 50, "shard_work": "1 Gflop", "result_size": 0}
         slow = {"slowdown": {"type": "share_of_rounds", "share": 1, "factor": 1.25}}
         self.assertEqual(self.lost(task, {}, 47, attempts=1), 0)
-        self.assertAlmostEqual(self.lost(task, slow, 47, attempts=1), (40 - 37) / 50)
+        self.assertAlmostEqual(self.lost(task, slow, 47, attempts=1), (40 - 33) / 50)
+
+    def test_a_share_leaves_time_for_tcp(self):
+        # The 16 missing shards need 16 s. Their four results need 0.3 s on the link, but 8 s with a window of 3 MB.
+        far = {"latency": 0.3, "bandwidth": 1e9}
+        lost = [self.lost({"shards": 20, "result_size": 1e7}, far, deadline_s, attempts=1) for deadline_s in range(12, 34)]
+        self.assertEqual(lost, sorted(lost, reverse=True))
+        self.assertEqual(lost[-1], 0)
+
+    def test_the_wait_of_an_aggregator_is_not_the_time_of_its_miner(self):
+        self.assertEqual(self.lost({"shards": 50, "result_size": 0}, {}, 30, attempts=2, exchange="tree"), 0)
+
+    def test_a_share_leaves_time_for_the_sum_of_its_aggregator(self):
+        # The sum needs 10 s, so only 17 of the 40 missing shards fit into a deadline of 30 s.
+        network = {"tcp": False, "hub": {"bandwidth": 8e6}, "link": {"bandwidth": 1e12}}
+        tree = {"type": "tree", "bandwidth": 1e12}
+        self.assertEqual(self.lost({"shards": 50, "result_size": 1e7}, {}, 30, 3, network=network, exchange=tree), 0)
 
     def test_a_share_leaves_time_for_all_its_results(self):
         # Each of the four missing results needs 10 s of work, and 8.4 s on the link.
@@ -173,7 +195,7 @@ class LargeOutages(unittest.TestCase):
 class SharedLinks(unittest.TestCase):
     """A result needs 1 s on a link of 1 Gbit/s, and a shard needs 1 s."""
 
-    def run_round(self, shards, alive, dead, network, **protocol):
+    def run_round(self, shards, alive, dead, network, others=None, **protocol):
         config = {
             "rounds": 1,
             "task": {"type": "synthetic", "shards": shards, "shard_work": "1 Gflop", "result_size": "125 MB"},
@@ -182,7 +204,7 @@ class SharedLinks(unittest.TestCase):
             "faults": {"churn": [crash("dead", 0)]},
             "protocol": protocol,
         }
-        return WholeRun(PROGRAM, config).summary
+        return WholeRun(PROGRAM, config | (others or {})).summary
 
     def test_a_share_leaves_time_for_the_results_of_the_others(self):
         # The survivors compute 100 shards in 10 s, and then need 10 s on the hub's link.
@@ -191,11 +213,17 @@ class SharedLinks(unittest.TestCase):
             self.assertEqual(summary["lost_share"], 0, deadline_s)
             self.assertAlmostEqual(summary["round_s"], deadline_s + 20 + 20, delta=0.1)
 
-    def test_retries_learn_of_a_full_link_between_regions(self):
+    def test_a_share_leaves_time_for_a_full_link_between_regions(self):
         regions = [{"name": "home", "share": 0}, {"name": "far", "share": 1, "uplink": 1e9}]
         network = {"type": "regions", "regions": regions, "latency": 0.001, "hub": {"bandwidth": 1e11}}
         for deadline_s in (21, 24, 28, 33, 38):
-            summary = self.run_round(300, 10, 20, network, deadline=deadline_s, reassign=3)
+            summary = self.run_round(300, 10, 20, network, deadline=deadline_s, reassign=2)
+            self.assertEqual(summary["lost_share"], 0, deadline_s)
+
+    def test_a_share_leaves_time_for_the_link_of_an_aggregator(self):
+        config = {"exchange": {"type": "tree", "bandwidth": 1e9}}
+        for deadline_s in (24, 28, 33):
+            summary = self.run_round(300, 10, 20, {"hub": {"bandwidth": 1e11}}, config, deadline=deadline_s, reassign=2)
             self.assertEqual(summary["lost_share"], 0, deadline_s)
 
     def test_a_full_hub_keeps_a_retry_to_few_miners(self):

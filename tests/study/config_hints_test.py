@@ -70,7 +70,7 @@ class Guesses(Case):
             self.assertIn("miner_hour", self.fragment_for(miners=[{key: 2}])["miners"][0])
 
     def test_the_description_of_result_size_leads_to_a_result_for_each_shard(self):
-        advice = re.search(r"Size of one reply[^/\"]*(/\S+) to (\d+)", self.call("schema"))
+        advice = re.search(r"Size of one result[^/\"]*(/\S+) to (\d+)", self.call("schema"))
         config = {"rounds": 1, "task": {"type": "synthetic", "shards": 40, "result_size": 1000}, "miners": [{"count": 4}]}
         for options, replies in [((), 4), (("--set", "=".join(advice.groups())), 40)]:
             self.on(config, "run", *options)

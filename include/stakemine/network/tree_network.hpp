@@ -167,6 +167,11 @@ class TreeNetwork final : public Network {
   [[nodiscard]] std::uint32_t parent_of_miner(std::uint32_t miner) const;
   [[nodiscard]] std::uint32_t parent_of(std::uint32_t aggregator) const;
 
+  /// The link of the miner's parent in the last round.
+  [[nodiscard]] RouteLink link_of_aggregator(std::uint32_t miner, Direction direction) const;
+  /// How long the lowest aggregators could wait in the last round, by their `wait` or cutoff; infinite without both.
+  [[nodiscard]] double longest_wait_s() const;
+
   [[nodiscard]] TreeLoad load_of(std::uint32_t level) const;
   /// The messages between aggregators and their children in the whole run. They are counted only with a `message_time`.
   [[nodiscard]] std::optional<std::uint64_t> messages_of_aggregators() const;

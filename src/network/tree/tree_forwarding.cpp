@@ -14,7 +14,6 @@ void TreeForwarding::begin_request(std::vector<HopTransfers> sums, VirtualTime b
   };
   if (std::ranges::equal(sums, sums_, are_alike)) return;
   sums_ = std::move(sums);
-  cutoff_s_.assign(shape_.levels() + 2, deadline_s_);
   const auto level_of_children = [this](const HopTransfers& hops) { return shape_.level_of(hops.parent) - 1; };
   for (std::uint32_t level = shape_.levels(); level > 0; --level) {
     const std::span<HopTransfers> of_level{std::ranges::equal_range(sums_, level, {}, level_of_children)};

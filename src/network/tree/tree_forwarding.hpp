@@ -18,7 +18,11 @@ class TreeForwarding {
  public:
   /// The shape and the hops must outlive this.
   TreeForwarding(const TreeShape& shape, const TreeHops& hops, Duration deadline, Duration message_time)
-      : shape_(shape), hops_(hops), deadline_s_(seconds(deadline)), message_s_(seconds(message_time)) {}
+      : shape_(shape),
+        hops_(hops),
+        deadline_s_(seconds(deadline)),
+        message_s_(seconds(message_time)),
+        cutoff_s_(shape.levels() + 2, deadline_s_) {}
 
   /// Prepares a request. It computes the times again only if the sums differ from those of the last request.
   /// \param sums has the parents of aggregators in ascending order, each with the children that take part, their bytes,
@@ -30,6 +34,8 @@ class TreeForwarding {
   /// Returns when the aggregator stops waiting, or kNever if it need not stop early. Thread-safe.
   /// \param arrivals are those of its children's updates.
   [[nodiscard]] VirtualTime end_of_wait(std::uint32_t aggregator, std::span<const VirtualTime> arrivals) const;
+  /// Returns the time from the beginning of the last request until the cutoff of the lowest level.
+  [[nodiscard]] double lowest_cutoff_s() const { return cutoff_s_[1]; }
 
  private:
   /// Returns the time from the start of the sums of one level until their parents have handled them all.

@@ -7,6 +7,7 @@
 #include "network/tree/tree_relay.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 namespace stakemine::network {
@@ -167,6 +168,16 @@ std::uint32_t TreeNetwork::parent_of_miner(std::uint32_t miner) const {
 
 std::uint32_t TreeNetwork::parent_of(std::uint32_t aggregator) const {
   return state_->substitute[state_->shape.parent_of(aggregator)];
+}
+
+RouteLink TreeNetwork::link_of_aggregator(std::uint32_t miner, Direction direction) const {
+  const std::size_t way = direction == Direction::to_node ? 0 : 1;
+  return {2 * std::size_t{parent_of_miner(miner)} + way, "aggregator", state_->usable_bps / kBitsPerByte};
+}
+
+double TreeNetwork::longest_wait_s() const {
+  if (state_->forwarding && state_->relay == nullptr) return state_->forwarding->lowest_cutoff_s();
+  return state_->wait_s.value_or(HUGE_VAL);
 }
 
 TreeLoad TreeNetwork::load_of(std::uint32_t level) const {

@@ -140,11 +140,11 @@ std::vector<MinerIndex> ExtraWork::rank_for_retries(Round round, std::vector<Min
   return miners;
 }
 
-std::size_t ExtraWork::wanted_helpers(std::span<const MinerIndex> ranked, const RetryPlan& plan,
-                                      const RetryTimes& times) const {
+std::size_t ExtraWork::wanted_helpers(std::span<const MinerIndex> ranked, const RetryPlan& plan) const {
   // Each further miner costs a model and a result on the hub's link, and could fail too. So it must save notable time.
   constexpr double kNotableFactor = 1.5;
   const MinerIndex first = ranked.front();
+  RetryTimes times = plan.times;
   std::size_t chosen = 0;
   std::uint64_t allocated = 0;  // to the chosen miners
   // Choose the first miners whose allocations together cover the shards, and further ones while that saves time.
@@ -153,22 +153,22 @@ std::size_t ExtraWork::wanted_helpers(std::span<const MinerIndex> ranked, const 
     if (allocated < plan.lost_shards) return true;
     if (parts_.assigner.shards()[miner] == 0 || !retry_fits_cap(miner)) return false;
     const std::uint64_t part = part_of_retry(plan.lost_shards, allocated_shards(first), allocated);
-    const std::size_t sharers = plan.sharers + chosen;
-    const double least_s = times.declared_s(first, {.shards = 1, .results = 1}, sharers);
-    return times.declared_s(first, {.shards = part, .results = 1}, sharers) > kNotableFactor * least_s;
+    const double least_s = times.expected_s(first, {.shards = 1, .results = 1});
+    return times.expected_s(first, {.shards = part, .results = 1}) > kNotableFactor * least_s;
   };
   while (chosen < ranked.size() && is_wanted(ranked[chosen])) {
     allocated += allocated_shards(ranked[chosen]);
+    times.add_sharer(ranked[chosen]);
     ++chosen;
   }
   return chosen;
 }
 
-void ExtraWork::give(RetryHelper& helper, std::uint64_t shards, RetryPlan& plan, const RetryTimes& times) const {
+void ExtraWork::give(RetryHelper& helper, std::uint64_t shards, RetryPlan& plan) const {
   while (shards > 0) {
     ShardRange& range = plan.lost.back().shards;
     const std::uint64_t offered = std::min(shards, range.count);
-    const std::uint64_t taken = times.shards_that_fit(helper, offered, plan.sharers);
+    const std::uint64_t taken = plan.times.shards_that_fit(helper, offered);
     if (taken == 0) return;
     plan.taken.push_back({helper.miner, cut_front(range, taken)});
     if (range.count == 0) plan.lost.pop_back();
@@ -180,8 +180,7 @@ void ExtraWork::give(RetryHelper& helper, std::uint64_t shards, RetryPlan& plan,
   }
 }
 
-ExtraWork::RetryPlan ExtraWork::share_among(std::span<const MinerIndex> miners, Record record, RetryPlan plan,
-                                            const RetryTimes& times) const {
+ExtraWork::RetryPlan ExtraWork::share_among(std::span<const MinerIndex> miners, Record record, RetryPlan plan) const {
   // Divide the shards in proportion to the allocations. The two counts hold only what remains for the later miners.
   std::uint64_t shards = plan.lost_shards;
   std::uint64_t allocated = 0;
@@ -189,60 +188,57 @@ ExtraWork::RetryPlan ExtraWork::share_among(std::span<const MinerIndex> miners, 
   std::vector<std::pair<RetryHelper, std::uint64_t>> shares;
   shares.reserve(miners.size());
   for (const MinerIndex miner : miners) {
-    const double response_s = response_s_[miner] > 0 ? response_s_[miner] : slowest_response_s_;
-    const RetryHelper helper{.miner = miner, .allocation = allocated_shards(miner), .first_response_s = response_s};
+    if (shards == 0) break;
+    const RetryHelper helper{.miner = miner,
+                             .allocation = allocated_shards(miner),
+                             .first_response_s = response_s_[miner] > 0 ? response_s_[miner] : slowest_response_s_,
+                             .has_failed = record == Record::has_failed};
     const std::uint64_t part = part_of_retry(shards, helper.allocation, allocated);
     shares.emplace_back(helper, part);
+    plan.times.add_sharer(miner);
     shards -= part;
     allocated -= helper.allocation;
   }
   sort_by_key(shares, [](const auto& share) { return share.first.miner; });
-  plan.sharers += std::min<std::uint64_t>(miners.size(), plan.lost_shards);
 
-  // Give each miner its part. Trust its declared speed only if it has not failed, and if the deadline is far.
-  for (auto& [helper, part] : shares) {
-    const RetryLoad load{.shards = part, .results = (part + plan.largest_range - 1) / plan.largest_range};
-    helper.is_doubted = record == Record::has_failed || !times.is_far_from_deadline(helper.miner, load, plan.sharers);
-    give(helper, part, plan, times);
-  }
-
-  // Fill up the miners with what the others could not take. This brings them near the deadline.
-  for (auto& [helper, part] : shares) {
-    helper.is_doubted = true;
-    give(helper, plan.lost_shards, plan, times);
-  }
+  // Give each miner its part, and then fill the miners up with what the others could not take.
+  for (auto& [helper, part] : shares) give(helper, part, plan);
+  for (auto& [helper, part] : shares) give(helper, plan.lost_shards, plan);
   return plan;
 }
 
 ExtraWork::RetryPlan ExtraWork::share_among_wanted(std::span<const MinerIndex> ranked, Record record,
                                                    RetryPlan plan) const {
   if (ranked.empty() || plan.lost_shards == 0) return plan;
-  const RetryTimes times{parts_, ranked.front()};
-  const std::size_t wanted = wanted_helpers(ranked, plan, times);
-  RetryPlan of_wanted = share_among(ranked.first(wanted), record, plan, times);
+  const std::size_t wanted = wanted_helpers(ranked, plan);
+  RetryPlan of_wanted = share_among(ranked.first(wanted), record, plan);
   if (of_wanted.lost_shards == 0 || wanted == ranked.size()) return of_wanted;
-  RetryPlan of_all = share_among(ranked, record, std::move(plan), times);
+  RetryPlan of_all = share_among(ranked, record, std::move(plan));
   if (of_all.lost_shards < of_wanted.lost_shards) return of_all;
-  return of_wanted;  // The hub's link is the limit.
+  return of_wanted;  // A shared link is the limit.
 }
 
-std::vector<LostWork> ExtraWork::divide(RoundState& round, std::vector<LostWork> lost,
-                                        std::vector<MinerIndex> responsive, std::span<const MinerIndex> idle,
-                                        std::span<const MinerIndex> failed) const {
-  RetryPlan plan{.lost = std::move(lost)};
-  for (const LostWork& work : plan.lost) {
-    plan.lost_shards += work.shards.count;
-    plan.largest_range = std::max(plan.largest_range, work.shards.count);
-  }
-  std::vector<MinerIndex> reliable;
-  std::vector<MinerIndex> doubtful;
-  for (const MinerIndex miner : rank_for_retries(round.number, std::move(responsive), idle)) {
-    const bool has_failed = std::ranges::binary_search(failed, miner);
-    (has_failed ? doubtful : reliable).push_back(miner);
-  }
+std::vector<LostWork> ExtraWork::divide(RoundState& round, std::vector<LostWork> lost, const Candidates& candidates,
+                                        Attempt attempt) const {
+  RetryPlan plan{.times = {parts_, round.number}, .lost = std::move(lost)};
+  for (const LostWork& work : plan.lost) plan.lost_shards += work.shards.count;
 
-  // A miner that has failed may be down, or slower than it declares. It gets only what the others cannot take.
+  // An idle miner may be down unnoticed. The last attempt takes that risk only for what the responsive ones cannot do.
+  // A miner that has failed may be down too, or slower than expected. It gets only what all others cannot take.
+  std::vector<MinerIndex> reliable;
+  std::vector<MinerIndex> unproven;
+  std::vector<MinerIndex> doubtful;
+  for (const MinerIndex miner : rank_for_retries(round.number, candidates.responsive, candidates.idle)) {
+    if (std::ranges::binary_search(candidates.failed, miner)) {
+      doubtful.push_back(miner);
+    } else if (attempt == Attempt::last && !std::ranges::binary_search(candidates.responsive, miner)) {
+      unproven.push_back(miner);
+    } else {
+      reliable.push_back(miner);
+    }
+  }
   plan = share_among_wanted(reliable, Record::reliable, std::move(plan));
+  plan = share_among_wanted(unproven, Record::reliable, std::move(plan));
   plan = share_among_wanted(doubtful, Record::has_failed, std::move(plan));
 
   sort_by_key(plan.taken, [](const LostWork& work) { return work.miner; });

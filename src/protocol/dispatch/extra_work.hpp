@@ -55,22 +55,24 @@ class ExtraWork {
   /// the same multiple of every miner's allocation, so a cheat gains nothing by responding quickly.
   [[nodiscard]] std::uint64_t room_of(MinerIndex miner) const;
 
+  /// Lists the miners for a retry. At least one of the first two lists must have a miner.
+  struct Candidates {
+    std::vector<MinerIndex> responsive;  ///< They have responded. The list ascends.
+    std::span<const MinerIndex> idle;    ///< They were not asked.
+    std::span<const MinerIndex> failed;  ///< They have missed any request. The list ascends.
+  };
+  enum class Attempt : std::uint8_t { earlier, last };
   /// Replaces the round's assignments by retries, and returns the lost work that does not fit into this request.
-  /// \param responsive lists the miners that have responded.
-  /// \param idle lists the miners that were not asked. At least one of these two lists must have a miner.
-  /// \param failed lists the miners that have missed any request, in ascending order.
   [[nodiscard]] std::vector<LostWork> divide(RoundState& round, std::vector<LostWork> lost,
-                                             std::vector<MinerIndex> responsive, std::span<const MinerIndex> idle,
-                                             std::span<const MinerIndex> failed) const;
+                                             const Candidates& candidates, Attempt attempt) const;
 
  private:
   /// Holds a retry while it is planned.
   struct RetryPlan {
-    std::vector<LostWork> lost{};  ///< what nobody has taken yet
+    RetryTimes times;            ///< It knows the miners among which the retry was divided.
+    std::vector<LostWork> lost;  ///< what nobody has taken yet
     std::uint64_t lost_shards = 0;
-    std::uint64_t largest_range = 1;  ///< of those that were lost at first
-    std::vector<LostWork> taken{};    ///< with the miners that repeat them
-    std::size_t sharers = 0;          ///< the number of miners among which it was divided
+    std::vector<LostWork> taken{};  ///< with the miners that repeat them
   };
   enum class Record : std::uint8_t { reliable, has_failed };
 
@@ -78,15 +80,13 @@ class ExtraWork {
   [[nodiscard]] std::vector<MinerIndex> rank_for_retries(Round round, std::vector<MinerIndex> responsive,
                                                          std::span<const MinerIndex> idle) const;
   /// Returns how many of the ranked miners should share the plan's lost shards.
-  [[nodiscard]] std::size_t wanted_helpers(std::span<const MinerIndex> ranked, const RetryPlan& plan,
-                                           const RetryTimes& times) const;
+  [[nodiscard]] std::size_t wanted_helpers(std::span<const MinerIndex> ranked, const RetryPlan& plan) const;
   /// Gives the plan's lost shards to the wanted miners, or to all of them if they can take more.
   [[nodiscard]] RetryPlan share_among_wanted(std::span<const MinerIndex> ranked, Record record, RetryPlan plan) const;
   /// Divides the plan's lost shards among exactly these miners, as far as they can take them.
-  [[nodiscard]] RetryPlan share_among(std::span<const MinerIndex> miners, Record record, RetryPlan plan,
-                                      const RetryTimes& times) const;
+  [[nodiscard]] RetryPlan share_among(std::span<const MinerIndex> miners, Record record, RetryPlan plan) const;
   /// Gives the helper up to so many shards from the last of the lost ranges, as far as it can meet the deadline.
-  void give(RetryHelper& helper, std::uint64_t shards, RetryPlan& plan, const RetryTimes& times) const;
+  void give(RetryHelper& helper, std::uint64_t shards, RetryPlan& plan) const;
   /// Whether the miner stays within the cap on one miner's share of the shards, even if a retry doubles its work.
   [[nodiscard]] bool retry_fits_cap(MinerIndex miner) const;
   /// Returns the miner's shards in the round's allocation. If it has none, returns its quota, but at least 1.

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/dispatch/retry_times.hpp"
 
-#include "stakemine/network/network.hpp"
+#include "stakemine/network/tree_network.hpp"
+#include "stakemine/protocol/link_delay.hpp"
 
+#include "core/byte_count.hpp"
 #include "protocol/books/held_results.hpp"
 #include "protocol/dispatch/shard_lengths.hpp"
 #include "protocol/run_parts.hpp"
@@ -10,70 +12,99 @@
 #include <algorithm>
 #include <cmath>
 #include <numeric>
-#include <vector>
 
 namespace stakemine::protocol {
-namespace {
 
-double hub_rate_Bps(const ProtocolSetup& setup, MinerIndex miner, network::Direction direction) {
-  const network::Network* const links = setup.links ? setup.links() : nullptr;
-  std::vector<network::RouteLink> route;
-  if (links != nullptr) links->add_route(miner, direction, route);
-  const auto hub = std::ranges::find(route, "hub", &network::RouteLink::name);
-  return hub == route.end() ? HUGE_VAL : hub->bandwidth_Bps;
+using network::Direction;
+
+RetryTimes::RetryTimes(const RunParts& parts, Round round)
+    : parts_(&parts),
+      network_(parts.setup.links ? parts.setup.links() : nullptr),
+      round_(round),
+      limit_s_(parts.setup.protocol.deadline_s.value_or(HUGE_VAL)) {
+  if (parts.setup.tree != nullptr) limit_s_ = std::min(limit_s_, parts.setup.tree->longest_wait_s());
 }
 
-}  // namespace
+const std::vector<network::RouteLink>& RetryTimes::shared_links(MinerIndex miner, Direction direction) const {
+  route_.clear();
+  if (parts_->setup.tree != nullptr) {
+    route_.push_back(parts_->setup.tree->link_of_aggregator(miner, direction));
+  } else if (network_ != nullptr) {
+    network_->add_route(miner, direction, route_);
+    std::erase_if(route_, [](const network::RouteLink& link) { return link.name.empty(); });
+  }
+  return route_;
+}
 
-RetryTimes::RetryTimes(const RunParts& parts, MinerIndex any_miner)
-    : parts_(parts),
-      deadline_s_(parts.setup.protocol.deadline_s.value_or(HUGE_VAL)),
-      from_hub_Bps_(hub_rate_Bps(parts.setup, any_miner, network::Direction::to_node)),
-      to_hub_Bps_(hub_rate_Bps(parts.setup, any_miner, network::Direction::to_hub)) {}
+void RetryTimes::add_sharer(MinerIndex miner) {
+  for (const Direction direction : {Direction::to_node, Direction::to_hub})
+    for (const network::RouteLink& link : shared_links(miner, direction)) ++sharers_[link.id];
+}
 
-double RetryTimes::messages_s(MinerIndex miner, const RetryLoad& load, std::size_t sharers) const {
-  const Population& population = parts_.population;
+double RetryTimes::time_alone_s(const network::Transfer& message) const {
+  const std::optional<Duration> on_route = network_ != nullptr ? network_->time_alone(message) : std::nullopt;
+  if (on_route) return seconds(*on_route);
+  // The network does not tell, so count only the miner's own link.
+  Population::LinkBytes bytes;
+  (message.direction == Direction::to_node ? bytes.to_node : bytes.from_node) = static_cast<double>(message.bytes);
+  const Population& population = parts_->population;
+  return population.latency_s[message.node] + own_link_s(population, parts_->setup.tcp, message.node, bytes);
+}
+
+double RetryTimes::message_s(const network::Transfer& message, Links links) const {
+  double longest_s = time_alone_s(message);
+  if (links == Links::free) return longest_s;
+  // Assume that the messages of all sharers have this size, and travel at the same time.
+  for (const network::RouteLink& link : shared_links(message.node, message.direction)) {
+    const auto sharers = sharers_.find(link.id);
+    if (sharers == sharers_.end()) continue;
+    const double busy_s = sharers->second * static_cast<double>(message.bytes) / link.bandwidth_Bps;
+    longest_s = std::max(longest_s, parts_->population.latency_s[message.node] + busy_s);
+  }
+  return longest_s;
+}
+
+double RetryTimes::both_messages_s(MinerIndex miner, const RetryLoad& load, Links links) const {
+  const Workload& workload = parts_->workload;
   const std::uint64_t result_bytes =
-      parts_.setup.protocol.accumulate ? kReceiptBytes : parts_.workload.update_message_bytes();
-  const auto down_bytes = static_cast<double>(bytes_at_mean_length(parts_.workload, {.count = load.shards}));
-  const double up_bytes = static_cast<double>(load.results) * static_cast<double>(result_bytes);
-  // Assume that the messages of all sharers have these sizes, and travel at the same time.
-  const auto messages = static_cast<double>(sharers);
-  const double download_s =
-      std::max(population.transmission_s(miner, {.to_node = down_bytes}), messages * down_bytes / from_hub_Bps_);
-  const double upload_s =
-      std::max(population.transmission_s(miner, {.from_node = up_bytes}), messages * up_bytes / to_hub_Bps_);
-  return 2 * population.latency_s[miner] + download_s + upload_s;
+      parts_->setup.protocol.accumulate ? kReceiptBytes : workload.update_message_bytes();
+  const network::Transfer request{.bytes = bytes_at_mean_length(workload, {.count = load.shards}), .node = miner};
+  const network::Transfer reply{
+      .bytes = byte_count(static_cast<double>(load.results) * static_cast<double>(result_bytes)),
+      .node = miner,
+      .direction = Direction::to_hub};
+  return message_s(request, links) + message_s(reply, links);
 }
 
-double RetryTimes::declared_s(MinerIndex miner, const RetryLoad& load, std::size_t sharers) const {
-  const double flops = flops_at_mean_length(parts_.workload, miner, {.count = load.shards});
-  const double compute_s = parts_.population.usual_compute_s({.miner = miner, .flops = flops, .shards = load.shards});
-  return messages_s(miner, load, sharers) + compute_s;
+// A miner's slowdown lasts for the round, so its first response has shown it.
+double RetryTimes::compute_s(MinerIndex miner, std::uint64_t shards) const {
+  const double flops = flops_at_mean_length(parts_->workload, miner, {.count = shards});
+  const Computing work{.miner = miner, .round = round_, .flops = flops, .shards = shards};
+  const bool was_asked = parts_->assigner.shards()[miner] > 0;
+  return was_asked ? parts_->population.compute_s(work) : parts_->population.usual_compute_s(work);
 }
 
-// The unexplained time of the first response may grow with the shards or with the messages, so the larger factor
-// counts.
+double RetryTimes::expected_s(MinerIndex miner, const RetryLoad& load) const {
+  return both_messages_s(miner, load, Links::shared) + compute_s(miner, load.shards);
+}
+
 double RetryTimes::observed_s(const RetryHelper& helper, const RetryLoad& load) const {
   const RetryLoad own{.shards = helper.allocation, .results = 1};
-  const double unexplained_s = std::max(0.0, helper.first_response_s - declared_s(helper.miner, own, /*sharers=*/0));
+  const double own_messages_s = both_messages_s(helper.miner, own, Links::free);
+  const double messages_s = both_messages_s(helper.miner, load, Links::free);
+  const double unexplained_s = helper.first_response_s - own_messages_s - compute_s(helper.miner, own.shards);
+  // The unexplained time may grow with the shards or with the messages, so the larger factor counts.
   const double by_shards = static_cast<double>(load.shards) / static_cast<double>(own.shards);
-  const double by_messages =
-      messages_s(helper.miner, load, /*sharers=*/0) / messages_s(helper.miner, own, /*sharers=*/0);
-  return declared_s(helper.miner, load, /*sharers=*/0) + std::max(by_shards, by_messages) * unexplained_s;
+  const double growth = std::max(by_shards, messages_s / own_messages_s);
+  return messages_s + compute_s(helper.miner, load.shards) + growth * std::max(0.0, unexplained_s);
 }
 
-bool RetryTimes::is_far_from_deadline(MinerIndex miner, const RetryLoad& load, std::size_t sharers) const {
-  constexpr double kShareOfDeadline = 0.8;
-  return declared_s(miner, load, sharers) <= kShareOfDeadline * deadline_s_;
-}
-
-std::uint64_t RetryTimes::shards_that_fit(const RetryHelper& helper, std::uint64_t offered, std::size_t sharers) const {
-  constexpr double kShareOfDeadline = 0.9;  // The rest is a margin for TCP's headers and slow start.
+std::uint64_t RetryTimes::shards_that_fit(const RetryHelper& helper, std::uint64_t offered) const {
+  constexpr double kShareOfLimit = 0.9;  // The rest is a margin for what the estimate misses.
   const auto fits = [&](std::uint64_t shards) {
     const RetryLoad load{.shards = helper.load.shards + shards, .results = helper.load.results + 1};
-    if (declared_s(helper.miner, load, sharers) > kShareOfDeadline * deadline_s_) return false;
-    return !helper.is_doubted || observed_s(helper, load) <= deadline_s_;
+    if (expected_s(helper.miner, load) > kShareOfLimit * limit_s_) return false;
+    return !helper.has_failed || observed_s(helper, load) <= kShareOfLimit * limit_s_;
   };
   // A first result may always be as large as the miner's own.
   std::uint64_t fitting = helper.load.results == 0 ? std::min(offered, helper.allocation) : 0;

@@ -46,7 +46,7 @@ const config::ObjectDescription& OwnWorkTask::Options::description() {
                  "Size of a shard in an assignment, which also has the state.",
                  {.dimension = Dimension::size, .range = config::between(0, 1e15)})
           .field("result_size", &Options::result_size_bytes,
-                 "Size of one reply, however many shards it covers. Default: the serialised size of the result.",
+                 "Size of one result, however many shards it covers. Default: the serialised size of the result.",
                  {.dimension = Dimension::size, .range = config::between(0, 1e15)})
           .field("options", &Options::options, "Numbers, flags and texts that your on_work_start reads, by name.")
           .field("costs", &Options::costs,

@@ -137,6 +137,7 @@ struct Helper {
   std::uint64_t allocation = 0;  ///< its own shards in this round
   double first_response_s = 0;   ///< its own or else the slowest one; 0 if nobody has responded
   bool has_failed = false;       ///< in this round
+  bool is_unproven = false;      ///< it has not responded, and this is the last retry
   bool has_own_shards = true;    ///< false: `allocation` is its quota
 };
 /// Divides the lost shards among the helpers, the first of which are preferred. Leaves in `lost` what none can take.

@@ -15,7 +15,6 @@ struct Load {
 struct Plan {
   std::vector<LostRange> lost;
   Assignments work{};
-  double largest_range = 0;
   double sharers = 0;  // of the hub's link
 
   [[nodiscard]] std::uint64_t lost_shards() const {
@@ -37,23 +36,23 @@ double messages_s(const Network& network, const Node& miner, Load load, double s
 }
 
 // Returns the time in which the miner repeats so many shards of the mean length, with an equal part of the hub's link.
-double declared_s(const Network& network, const Node& miner, Load load, double sharers) {
+double expected_s(const Network& network, const Node& miner, Load load, double sharers) {
   const double flop = std::ceil(load.shards / static_cast<double>(miner.cores)) * mean_of(network.shard_flops);
   return messages_s(network, miner, load, sharers) + flop / miner.speed_flops;
 }
 
-// Adds the time by which the first response has exceeded the declared one, enlarged like the shards or the messages.
+// Adds the time by which the first response has exceeded the expected one, enlarged like the shards or the messages.
 double observed_s(const Network& network, const Helper& helper, Load load) {
   const Node& miner = *helper.miner;
   const Load own{static_cast<double>(helper.allocation), 1};
-  const double excess_s = std::max(0.0, helper.first_response_s - declared_s(network, miner, own, 0));
-  const double by_messages = messages_s(network, miner, load, 0) / messages_s(network, miner, own, 0);
-  return declared_s(network, miner, load, 0) + std::max(load.shards / own.shards, by_messages) * excess_s;
+  const double excess_s = std::max(0.0, helper.first_response_s - expected_s(network, miner, own, 1));
+  const double by_messages = messages_s(network, miner, load, 1) / messages_s(network, miner, own, 1);
+  return expected_s(network, miner, load, 1) + std::max(load.shards / own.shards, by_messages) * excess_s;
 }
 
 // The helper takes up to so many shards from the front of the last ranges. It takes no more than it can send back in
 // nine tenths of the deadline, except for its own allocation.
-void give(const Network& network, const Helper& helper, bool is_doubted, std::uint64_t left, Plan& plan) {
+void give(const Network& network, const Helper& helper, std::uint64_t left, Plan& plan) {
   while (left > 0) {
     Load load{0, 1};
     if (plan.work.contains(helper.miner))
@@ -61,8 +60,8 @@ void give(const Network& network, const Helper& helper, bool is_doubted, std::ui
         load = {load.shards + static_cast<double>(held.count), load.results + 1};
     const auto fits = [&](std::uint64_t count) {
       const Load with{load.shards + static_cast<double>(count), load.results};
-      if (declared_s(network, *helper.miner, with, plan.sharers) > 0.9 * network.deadline_s) return false;
-      return !is_doubted || observed_s(network, helper, with) <= network.deadline_s;
+      if (expected_s(network, *helper.miner, with, plan.sharers) > 0.9 * network.deadline_s) return false;
+      return !helper.has_failed || observed_s(network, helper, with) <= 0.9 * network.deadline_s;
     };
     Range& range = plan.lost.back().second;
     const std::uint64_t offered = std::min(left, range.count), least = load.shards == 0 ? helper.allocation : 0;
@@ -79,7 +78,6 @@ void give(const Network& network, const Helper& helper, bool is_doubted, std::ui
 // The helpers share the shards in proportion to their allocations, and then fill up with what is left.
 Plan share_among(const Network& network, std::vector<Helper> helpers, Plan plan) {
   std::uint64_t shards = plan.lost_shards(), allocated = 0;
-  plan.sharers += static_cast<double>(std::min<std::uint64_t>(helpers.size(), shards));
   for (const Helper& helper : helpers) allocated += helper.allocation;
   std::map<const Node*, std::uint64_t> parts;
   for (const Helper& helper : helpers) {
@@ -87,14 +85,11 @@ Plan share_among(const Network& network, std::vector<Helper> helpers, Plan plan)
     shards -= parts[helper.miner];
     allocated -= helper.allocation;
   }
+  std::erase_if(helpers, [&](const Helper& helper) { return parts[helper.miner] == 0; });
+  plan.sharers += static_cast<double>(helpers.size());
   std::ranges::sort(helpers, {}, &Helper::miner);
-  for (const Helper& helper : helpers) {
-    const auto part = static_cast<double>(parts[helper.miner]);
-    const double takes_s =
-        declared_s(network, *helper.miner, {part, std::ceil(part / plan.largest_range)}, plan.sharers);
-    give(network, helper, helper.has_failed || takes_s > 0.8 * network.deadline_s, parts[helper.miner], plan);
-  }
-  for (const Helper& helper : helpers) give(network, helper, true, plan.lost_shards(), plan);
+  for (const Helper& helper : helpers) give(network, helper, parts[helper.miner], plan);
+  for (const Helper& helper : helpers) give(network, helper, plan.lost_shards(), plan);
   return plan;
 }
 
@@ -109,8 +104,8 @@ std::vector<Helper> wanted_of(const Network& network, std::vector<Helper> helper
     const Helper& first = helpers.front();
     const std::uint64_t largest = (first.allocation * shards + allocated - 1) / allocated;
     const double sharers = plan.sharers + static_cast<double>(needed);
-    const double takes_s = declared_s(network, *first.miner, {static_cast<double>(largest), 1}, sharers);
-    if (takes_s <= 1.5 * declared_s(network, *first.miner, {1, 1}, sharers)) break;
+    const double takes_s = expected_s(network, *first.miner, {static_cast<double>(largest), 1}, sharers);
+    if (takes_s <= 1.5 * expected_s(network, *first.miner, {1, 1}, sharers)) break;
     allocated += helpers[needed++].allocation;
   }
   helpers.resize(needed);
@@ -121,11 +116,13 @@ std::vector<Helper> wanted_of(const Network& network, std::vector<Helper> helper
 
 Assignments divide_retries(const Network& network, const std::vector<Helper>& helpers, std::vector<LostRange>& lost) {
   Plan plan{.lost = lost};
-  for (const auto& [miner, range] : lost)
-    plan.largest_range = std::max(plan.largest_range, static_cast<double>(range.count));
-  for (const bool has_failed : {false, true}) {
+  // Miners that have failed come last, and unproven ones before them.
+  const auto turn_of = [](const Helper& helper) {
+    return helper.has_failed ? 2 : static_cast<int>(helper.is_unproven);
+  };
+  for (const int turn : {0, 1, 2}) {
     std::vector<Helper> alike = helpers;
-    std::erase_if(alike, [&](const Helper& helper) { return helper.has_failed != has_failed; });
+    std::erase_if(alike, [&](const Helper& helper) { return turn_of(helper) != turn; });
     const Plan of_wanted = share_among(network, wanted_of(network, alike, plan), plan);
     const Plan of_all = share_among(network, alike, plan);
     plan = of_all.lost_shards() < of_wanted.lost_shards() ? of_all : of_wanted;
