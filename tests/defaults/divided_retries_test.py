@@ -137,6 +137,15 @@ class Retries(unittest.TestCase):
         self.assertGreater(result.summary["faults"]["reassigned_shards"], 10)
         self.assertEqual(result.summary["lost_share"], 0)
 
+    def test_small_idle_miners_take_what_the_others_cannot(self) -> None:
+        # Nine shards are lost. The only miner with a shard has time for one more.
+        dead = {"name": "dead", "stake": 8100}
+        for speed, lost_shards in (("1 Gflop/s", 0), ("0.1 Gflop/s", 8)):
+            miners = [{"stake": 900}, {"count": 20, "stake": 0.001, "speed": speed}, dead]
+            result = run(10, miners, [crash("dead", 0)], deadline=2, reassign=1)
+            self.assertEqual(result.summary["lost_share"], lost_shards / 10)
+            self.assertAlmostEqual(result.summary["round_s"], 2 + 1, delta=0.1)
+
     def test_a_retry_with_ample_time_loses_nothing(self) -> None:
         for number in range(4 * len(DESIGNS)):
             config = random_network(number)

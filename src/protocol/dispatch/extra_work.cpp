@@ -115,29 +115,26 @@ bool ExtraWork::retry_fits_cap(MinerIndex miner) const {
   return 2 * share <= cap->maximum_share();
 }
 
-std::vector<MinerIndex> ExtraWork::rank_for_retries(Round round, std::vector<MinerIndex> responsive,
-                                                    std::span<const MinerIndex> idle) const {
+std::vector<MinerIndex> ExtraWork::rank_for_retries(Round round, const Candidates& candidates) const {
   // Begin with the miners that have responded, by descending allocation.
   const std::uint64_t tie_seed = parts_.tie_seed(RunParts::Tie::stake, round);
-  std::vector<MinerIndex> miners = std::move(responsive);
+  std::vector<MinerIndex> miners = candidates.responsive;
   sort_by_key(miners, [tie_seed](MinerIndex miner) { return tie_rank(tie_seed, miner); });
   sort_by_descending_key(miners, [this](MinerIndex miner) { return allocated_shards(miner); });
-
-  // Append the idle miners whose quota is at least one shard, or at least that of the smallest miner that has
-  // responded. A smaller one may be too slow for a single shard.
-  const auto quota_of = [this](MinerIndex miner) { return parts_.assigner.quota(miner); };
-  double min_quota = 0;
-  if (!miners.empty()) {
-    const MinerIndex smallest = std::ranges::min(miners, {}, quota_of);
-    min_quota = std::min(1.0, quota_of(smallest));
-  }
-  for (const MinerIndex miner : idle)
-    if (quota_of(miner) >= min_quota) miners.push_back(miner);
+  miners.insert(miners.end(), candidates.idle.begin(), candidates.idle.end());
 
   // Move the miners that would exceed the cap to the back.
   const auto fits_cap = [this](MinerIndex miner) { return retry_fits_cap(miner); };
   std::ranges::stable_partition(miners, fits_cap);
   return miners;
+}
+
+// A miner is large enough if its quota is one shard, or that of the smallest miner that has responded.
+double ExtraWork::least_safe_quota(std::span<const MinerIndex> responsive) const {
+  if (responsive.empty()) return 0;
+  double least = 1;
+  for (const MinerIndex miner : responsive) least = std::min(least, parts_.assigner.quota(miner));
+  return least;
 }
 
 std::size_t ExtraWork::wanted_helpers(std::span<const MinerIndex> ranked, const RetryPlan& plan) const {
@@ -223,15 +220,19 @@ std::vector<LostWork> ExtraWork::divide(RoundState& round, std::vector<LostWork>
   RetryPlan plan{.times = {parts_, round.number}, .lost = std::move(lost)};
   for (const LostWork& work : plan.lost) plan.lost_shards += work.shards.count;
 
-  // An idle miner may be down unnoticed. The last attempt takes that risk only for what the responsive ones cannot do.
-  // A miner that has failed may be down too, or slower than expected. It gets only what all others cannot take.
+  // Sort the miners into groups. Each group gets only what the earlier ones cannot take.
   std::vector<MinerIndex> reliable;
-  std::vector<MinerIndex> unproven;
-  std::vector<MinerIndex> doubtful;
-  for (const MinerIndex miner : rank_for_retries(round.number, candidates.responsive, candidates.idle)) {
-    if (std::ranges::binary_search(candidates.failed, miner)) {
+  std::vector<MinerIndex> unproven;  // They are idle, and may be down unnoticed. The last attempt avoids that risk.
+  std::vector<MinerIndex> small;     // They are idle, and may be too slow.
+  std::vector<MinerIndex> doubtful;  // They have failed, and may be down or slower than expected.
+  const double safe_quota = candidates.idle.empty() ? 0 : least_safe_quota(candidates.responsive);
+  for (const MinerIndex miner : rank_for_retries(round.number, candidates)) {
+    const bool is_idle = !candidates.idle.empty() && !std::ranges::binary_search(candidates.responsive, miner);
+    if (is_idle && parts_.assigner.quota(miner) < safe_quota) {
+      small.push_back(miner);
+    } else if (std::ranges::binary_search(candidates.failed, miner)) {
       doubtful.push_back(miner);
-    } else if (attempt == Attempt::last && !std::ranges::binary_search(candidates.responsive, miner)) {
+    } else if (is_idle && attempt == Attempt::last) {
       unproven.push_back(miner);
     } else {
       reliable.push_back(miner);
@@ -239,6 +240,10 @@ std::vector<LostWork> ExtraWork::divide(RoundState& round, std::vector<LostWork>
   }
   plan = share_among_wanted(reliable, Record::reliable, std::move(plan));
   plan = share_among_wanted(unproven, Record::reliable, std::move(plan));
+  if (plan.lost_shards > 0) {
+    std::erase_if(small, [&](MinerIndex miner) { return !plan.times.fits(miner, {.shards = 1, .results = 1}); });
+    plan = share_among_wanted(small, Record::reliable, std::move(plan));
+  }
   plan = share_among_wanted(doubtful, Record::has_failed, std::move(plan));
 
   sort_by_key(plan.taken, [](const LostWork& work) { return work.miner; });

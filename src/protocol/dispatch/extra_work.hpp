@@ -76,9 +76,10 @@ class ExtraWork {
   };
   enum class Record : std::uint8_t { reliable, has_failed };
 
-  /// Returns the miners that may get retries, the most suitable first. The lists are those of divide().
-  [[nodiscard]] std::vector<MinerIndex> rank_for_retries(Round round, std::vector<MinerIndex> responsive,
-                                                         std::span<const MinerIndex> idle) const;
+  /// Returns the responsive and the idle miners, the most suitable first.
+  [[nodiscard]] std::vector<MinerIndex> rank_for_retries(Round round, const Candidates& candidates) const;
+  /// Returns the quota below which an idle miner may be too slow for a single shard.
+  [[nodiscard]] double least_safe_quota(std::span<const MinerIndex> responsive) const;
   /// Returns how many of the ranked miners should share the plan's lost shards.
   [[nodiscard]] std::size_t wanted_helpers(std::span<const MinerIndex> ranked, const RetryPlan& plan) const;
   /// Gives the plan's lost shards to the wanted miners, or to all of them if they can take more.

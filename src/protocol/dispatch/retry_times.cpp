@@ -17,13 +17,23 @@ namespace stakemine::protocol {
 
 using network::Direction;
 
+namespace {
+
+// Returns the time that a retry may be expected to take.
+double allowed_time_s(const ProtocolSetup& setup) {
+  constexpr double kShareOfLimit = 0.9;  // The rest is a margin for what the estimate misses.
+  double limit_s = setup.protocol.deadline_s.value_or(HUGE_VAL);
+  if (setup.tree != nullptr) limit_s = std::min(limit_s, setup.tree->longest_wait_s());
+  return kShareOfLimit * limit_s;
+}
+
+}  // namespace
+
 RetryTimes::RetryTimes(const RunParts& parts, Round round)
     : parts_(&parts),
       network_(parts.setup.links ? parts.setup.links() : nullptr),
       round_(round),
-      limit_s_(parts.setup.protocol.deadline_s.value_or(HUGE_VAL)) {
-  if (parts.setup.tree != nullptr) limit_s_ = std::min(limit_s_, parts.setup.tree->longest_wait_s());
-}
+      allowed_s_(allowed_time_s(parts.setup)) {}
 
 const std::vector<network::RouteLink>& RetryTimes::shared_links(MinerIndex miner, Direction direction) const {
   route_.clear();
@@ -100,20 +110,19 @@ double RetryTimes::observed_s(const RetryHelper& helper, const RetryLoad& load) 
 }
 
 std::uint64_t RetryTimes::shards_that_fit(const RetryHelper& helper, std::uint64_t offered) const {
-  constexpr double kShareOfLimit = 0.9;  // The rest is a margin for what the estimate misses.
-  const auto fits = [&](std::uint64_t shards) {
+  const auto can_add = [&](std::uint64_t shards) {
     const RetryLoad load{.shards = helper.load.shards + shards, .results = helper.load.results + 1};
-    if (expected_s(helper.miner, load) > kShareOfLimit * limit_s_) return false;
-    return !helper.has_failed || observed_s(helper, load) <= kShareOfLimit * limit_s_;
+    if (!fits(helper.miner, load)) return false;
+    return !helper.has_failed || observed_s(helper, load) <= allowed_s_;
   };
   // A first result may always be as large as the miner's own.
   std::uint64_t fitting = helper.load.results == 0 ? std::min(offered, helper.allocation) : 0;
-  if (fitting == offered || fits(offered)) return offered;
+  if (fitting == offered || can_add(offered)) return offered;
   // Search the largest size that fits by bisection.
   std::uint64_t too_many = offered;
   while (fitting + 1 < too_many) {
     const std::uint64_t middle = std::midpoint(fitting, too_many);
-    if (fits(middle)) {
+    if (can_add(middle)) {
       fitting = middle;
     } else {
       too_many = middle;

@@ -42,6 +42,10 @@ class RetryTimes {
   void add_sharer(MinerIndex miner);
   /// Returns the time from the sending of the load until its reply has arrived.
   [[nodiscard]] double expected_s(MinerIndex miner, const RetryLoad& load) const;
+  /// Whether the miner is expected to return the load in time.
+  [[nodiscard]] bool fits(MinerIndex miner, const RetryLoad& load) const {
+    return expected_s(miner, load) <= allowed_s_;
+  }
   /// Returns how many of the offered shards the helper can add to its load, as one further result.
   [[nodiscard]] std::uint64_t shards_that_fit(const RetryHelper& helper, std::uint64_t offered) const;
 
@@ -61,7 +65,7 @@ class RetryTimes {
   const RunParts* parts_;
   const network::Network* network_;  // null under the wall clock
   Round round_;
-  double limit_s_;                                          // the deadline, or less in a tree
+  double allowed_s_;
   std::unordered_map<std::size_t, std::uint32_t> sharers_;  // by RouteLink::id
   mutable std::vector<network::RouteLink> route_;
 };
