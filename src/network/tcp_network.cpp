@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "network/tcp_network.hpp"
 
+#include "core/reused_list.hpp"
 #include "network/link_clock.hpp"
 #include "network/message_queue.hpp"
 
@@ -73,7 +74,7 @@ void TcpNetwork::do_submit(std::span<const Transfer> transfers) {
   const auto comes_before = [](const Transfer& a, const Transfer& b) {
     return std::tie(a.start, a.source, a.sequence) < std::tie(b.start, b.source, b.sequence);
   };
-  delayed_.clear();
+  clear_for_reuse(delayed_);
   std::ranges::copy_if(transfers, std::back_inserter(delayed_), is_of_hub);
   if (!std::ranges::is_sorted(delayed_, comes_before)) std::ranges::sort(delayed_, comes_before);
   std::ranges::remove_copy_if(transfers, std::back_inserter(delayed_), is_of_hub);

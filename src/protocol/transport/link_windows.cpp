@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/transport/link_windows.hpp"
 
+#include "core/reused_list.hpp"
 #include "protocol/transport/post.hpp"
 
 #include <algorithm>
@@ -35,7 +36,7 @@ void LinkWindows::adapt_length() {
 
 void LinkWindows::pass_on(Departures& departures) {
   for (const auto& [node, tcp] : departures.pauses) layers_.links.set_pause(node, tcp);
-  departures.pauses.clear();
+  clear_for_reuse(departures.pauses);
   std::vector<engine::Message>& messages = departures.messages;
   if (messages.empty()) return;
   // Delay each message that could otherwise arrive before the time to which the transport has advanced. Only rounding
@@ -45,11 +46,11 @@ void LinkWindows::pass_on(Departures& departures) {
   const bool is_in_order = takes_any_order_ || std::ranges::is_sorted(messages, engine::CommitOrder{});
   if (!is_in_order) std::ranges::sort(messages, engine::CommitOrder{});
   layers_.transport.send(messages);
-  messages.clear();
+  clear_for_reuse(messages);
 }
 
 void LinkWindows::solve(Window& window, VirtualTime now) {
-  window.arrivals.clear();
+  clear_for_reuse(window.arrivals);
   // Save memory by keeping only the sum of the transfers so far, if nobody reads the end of each.
   if (keeps_only_sums_) layers_.plain.sum_transfers_until(now);
   layers_.transport.advance(window.until, window.arrivals);

@@ -38,6 +38,7 @@ class RequestConversation final : public Conversation {
   void end(Post& post, VirtualTime now) override;
   [[nodiscard]] std::optional<Duration> serve(const Errand& errand, VirtualTime arrival) override;
   [[nodiscard]] std::uint64_t response_bytes(const Errand& errand) const override;
+  [[nodiscard]] std::size_t slots() const override { return round_.request.targets.size(); }
   [[nodiscard]] std::uint64_t tie_seed() const override { return round_.request.tie_seed; }
   [[nodiscard]] Computation computation(const Errand& errand) override;
   void take_values(const Errand& errand, std::vector<double>& values) override;
