@@ -4,6 +4,7 @@
 #include "stakemine/core/random.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace stakemine::protocol {
 
@@ -41,28 +42,41 @@ std::optional<MinerIndex> CheckerQueues::draw_checker(const WorkPiece& piece, co
 }
 
 void CheckerQueues::push(MinerIndex checker, WorkPiece piece) {
+  queues_.resize(miners_);
   backlogs_.resize(miners_);
   ++backlogs_[piece.author()];
-  pieces_.emplace(std::pair{checker, draws_}, std::move(piece));
+  queues_[checker].emplace(draws_, std::move(piece));
+  ++size_;
 }
 
 std::optional<WorkPiece> CheckerQueues::pop(MinerIndex checker) {
-  // The keys sort by checker and then by age. If this checker has no piece, the search finds that of a later one.
-  const auto oldest = pieces_.lower_bound({checker, 0});
-  if (oldest == pieces_.end()) return std::nullopt;
-  const MinerIndex checker_of_oldest = oldest->first.first;
-  if (checker_of_oldest != checker) return std::nullopt;
+  if (queues_.empty() || queues_[checker].empty()) return std::nullopt;
+  const auto oldest = queues_[checker].begin();
   WorkPiece piece = std::move(oldest->second);
-  pieces_.erase(oldest);
+  queues_[checker].erase(oldest);
+  --size_;
   --backlogs_[piece.author()];
   return piece;
 }
 
 std::vector<WorkPiece*> CheckerQueues::pieces() {
   std::vector<WorkPiece*> all;
-  all.reserve(pieces_.size());
-  for (auto& [key, piece] : pieces_) all.push_back(&piece);
+  all.reserve(size_);
+  for (auto& queue : queues_)
+    for (auto& [draw, piece] : queue) all.push_back(&piece);
   return all;
+}
+
+// A checkpoint has one map of all pieces, by checker and number of the draw.
+void CheckerQueues::serialize(Archive& archive) {
+  std::map<std::pair<MinerIndex, std::uint64_t>, WorkPiece> all;
+  for (MinerIndex checker = 0; checker < queues_.size(); ++checker)
+    for (const auto& [draw, piece] : queues_[checker]) all.emplace_hint(all.end(), std::pair{checker, draw}, piece);
+  archive(all, backlogs_, draws_);
+  if (!archive.reads()) return;
+  queues_.assign(backlogs_.size(), {});
+  for (auto& [key, piece] : all) queues_.at(key.first).emplace(key.second, std::move(piece));
+  size_ = all.size();
 }
 
 }  // namespace stakemine::protocol

@@ -13,7 +13,6 @@
 #include <map>
 #include <optional>
 #include <span>
-#include <utility>
 #include <vector>
 
 namespace stakemine::protocol {
@@ -38,24 +37,25 @@ class CheckerQueues {
   [[nodiscard]] std::optional<MinerIndex> draw_checker(const WorkPiece& piece, const CheckerPool& pool);
   /// Queues the piece for its checker. Call it once after each successful draw. \param piece has at least one update.
   void push(MinerIndex checker, WorkPiece piece);
-  /// Removes the oldest piece that waits for this checker, if there is one. O(log n).
+  /// Removes the oldest piece that waits for this checker, if there is one.
   [[nodiscard]] std::optional<WorkPiece> pop(MinerIndex checker);
 
-  [[nodiscard]] std::size_t size() const { return pieces_.size(); }
+  [[nodiscard]] std::size_t size() const { return size_; }
   /// Whether so many updates of the miner wait that it gets no further work of its own.
   [[nodiscard]] bool has_full_backlog(MinerIndex author) const {
     return !backlogs_.empty() && backlogs_[author] >= kMaxBacklog;
   }
   [[nodiscard]] std::vector<WorkPiece*> pieces();
 
-  void serialize(Archive& archive) { archive(pieces_, backlogs_, draws_); }
+  void serialize(Archive& archive);
 
  private:
   std::uint64_t seed_;
   MinerIndex miners_;
-  std::map<std::pair<MinerIndex, std::uint64_t>, WorkPiece> pieces_;  // by checker and number of the draw
-  // [miners] the number of each author's updates that wait for a checker; empty until the first copy
-  std::vector<std::uint32_t> backlogs_;
+  // These two are empty until the first copy. One map for all checkers would miss the cache in each step of a search.
+  std::vector<std::map<std::uint64_t, WorkPiece>> queues_;  // [miners] each checker's pieces, by the number of the draw
+  std::vector<std::uint32_t> backlogs_;  // [miners] the number of each author's updates that wait for a checker
+  std::size_t size_ = 0;
   std::uint64_t draws_ = 0;
 };
 

@@ -128,8 +128,12 @@ std::vector<WorkPiece::Copy*> OwedWork::held_copies() {
     for (WorkPiece::Copy& copy : piece.copies) copies.push_back(&copy);
   for (WorkPiece* piece : checks_.pieces())
     for (WorkPiece::Copy& copy : piece->copies) copies.push_back(&copy);
-  for (auto& [miner, piece] : given_)
-    for (WorkPiece::Copy& copy : piece.copies) copies.push_back(&copy);
+  // Go through the miners, because the order of a hash table depends on its history.
+  for (MinerIndex miner = 0; miner < parts_.population.size() && !given_.empty(); ++miner) {
+    const auto given = given_.find(miner);
+    if (given == given_.end()) continue;
+    for (WorkPiece::Copy& copy : given->second.copies) copies.push_back(&copy);
+  }
   return copies;
 }
 

@@ -10,8 +10,8 @@
 #include "protocol/asynchronous/checker_queues.hpp"
 
 #include <deque>
-#include <map>
 #include <optional>
+#include <unordered_map>
 #include <vector>
 
 namespace stakemine::protocol {
@@ -60,9 +60,9 @@ class OwedWork {
 
   const RunParts& parts_;
   const RoundState& round_;
-  std::deque<WorkPiece> waiting_;          // pieces that any miner may take
-  CheckerQueues checks_;                   // pieces that wait for their drawn checker
-  std::map<MinerIndex, WorkPiece> given_;  // by the miner that works on it
+  std::deque<WorkPiece> waiting_;                    // pieces that any miner may take
+  CheckerQueues checks_;                             // pieces that wait for their drawn checker
+  std::unordered_map<MinerIndex, WorkPiece> given_;  // by the miner that works on it
 
   // These two are empty between events.
   std::vector<WorkPiece> undrawn_;  // copies that have no checker yet
