@@ -29,7 +29,8 @@ stakemine_module(NAME protocol
           waits/wait_tally.cpp dispatch/heartbeats.cpp dispatch/silences.cpp dispatch/blame.cpp books/lane_log.cpp
           dispatch/in_flight_table.cpp dispatch/ended_chunks.cpp dispatch/chunk_queues.cpp dispatch/dispatch_config.cpp
           dispatch/chunk_sizer.cpp dispatch/dispatcher.cpp dispatch/dispatcher_failures.cpp
-          dispatch/failure_detector.cpp dispatch/piece_size.cpp dispatch/retry_times.cpp dispatch/worker_pool.cpp
+          dispatch/failure_detector.cpp dispatch/piece_size.cpp dispatch/retry_division.cpp dispatch/retry_times.cpp
+          dispatch/worker_pool.cpp
           books/downtime.cpp dispatch/extra_work.cpp dispatch/guided_chunks.cpp books/load_imbalance.cpp dispatch/scheduler.cpp
           books/held_results.cpp dispatch/miner_speeds.cpp books/model_holders.cpp books/node_faults.cpp books/offence_book.cpp
           books/ended_assignment.cpp checks/overlap_verification.cpp dispatch/presence.cpp checks/residual_fetch.cpp

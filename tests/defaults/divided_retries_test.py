@@ -172,7 +172,7 @@ class LargeOutages(unittest.TestCase):
         for deadline_s in (20, 25, 27.5, 30, 33, 35, 40):
             self.assertEqual(self.lost({"shards": 400}, {"cores": 8}, deadline_s, attempts=3), 0, deadline_s)
 
-    def test_a_share_near_the_deadline_follows_the_first_response(self):
+    def test_a_share_follows_the_slowdown_of_its_miner(self):
         # The missing shards need 40 s of the 47 s. At a slowdown of 1.25, only 0.9 * 47 / 1.25 of them fit.
         task = {"shards": 50, "shard_work": "1 Gflop", "result_size": 0}
         slow = {"slowdown": {"type": "share_of_rounds", "share": 1, "factor": 1.25}}

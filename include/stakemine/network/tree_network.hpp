@@ -167,9 +167,10 @@ class TreeNetwork final : public Network {
   [[nodiscard]] std::uint32_t parent_of_miner(std::uint32_t miner) const;
   [[nodiscard]] std::uint32_t parent_of(std::uint32_t aggregator) const;
 
-  /// The link of the miner's parent in the last round.
+  /// Returns the link of the aggregator that was the miner's parent in the last round.
   [[nodiscard]] RouteLink link_of_aggregator(std::uint32_t miner, Direction direction) const;
-  /// How long the lowest aggregators could wait in the last round, by their `wait` or cutoff; infinite without both.
+  /// Returns how long the lowest aggregators could wait in the last round. That is their `wait`, or the time until
+  /// their cutoff. It is infinite if they have neither.
   [[nodiscard]] double longest_wait_s() const;
 
   [[nodiscard]] TreeLoad load_of(std::uint32_t level) const;

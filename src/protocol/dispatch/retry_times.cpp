@@ -56,7 +56,11 @@ double RetryTimes::time_alone_s(const network::Transfer& message) const {
   if (on_route) return seconds(*on_route);
   // The network does not tell, so count only the miner's own link.
   Population::LinkBytes bytes;
-  (message.direction == Direction::to_node ? bytes.to_node : bytes.from_node) = static_cast<double>(message.bytes);
+  if (message.direction == Direction::to_node) {
+    bytes.to_node = static_cast<double>(message.bytes);
+  } else {
+    bytes.from_node = static_cast<double>(message.bytes);
+  }
   const Population& population = parts_->population;
   return population.latency_s[message.node] + own_link_s(population, parts_->setup.tcp, message.node, bytes);
 }
@@ -79,10 +83,8 @@ double RetryTimes::both_messages_s(MinerIndex miner, const RetryLoad& load, Link
   const std::uint64_t result_bytes =
       parts_->setup.protocol.accumulate ? kReceiptBytes : workload.update_message_bytes();
   const network::Transfer request{.bytes = bytes_at_mean_length(workload, {.count = load.shards}), .node = miner};
-  const network::Transfer reply{
-      .bytes = byte_count(static_cast<double>(load.results) * static_cast<double>(result_bytes)),
-      .node = miner,
-      .direction = Direction::to_hub};
+  const std::uint64_t reply_bytes = byte_count(static_cast<double>(load.results) * static_cast<double>(result_bytes));
+  const network::Transfer reply{.bytes = reply_bytes, .node = miner, .direction = Direction::to_hub};
   return message_s(request, links) + message_s(reply, links);
 }
 

@@ -5,9 +5,7 @@
 #include "stakemine/study/journal.hpp"
 #include "stakemine/study/limits.hpp"
 
-#include "engine/thread_limits.hpp"
 #include "study/old_formats.hpp"
-#include "study/runs/random_draws.hpp"
 #include "study/scale/decide/decision.hpp"
 #include "study/scale/explain/bottlenecks.hpp"
 #include "study/scale/explain/curve_checks.hpp"
@@ -307,11 +305,6 @@ LimitSearch search_with_progress(const ScaleStudy& study, Journal& journal, cons
     const BatchLimits limits{batch_threads(options.threads), *with_memory_limit.memory_limit_bytes, options.stop};
     with_one_queue(limits, run_search);
   } else {
-    // With one thread, make the runs on the caller's own thread, instead of starting a new one for each. A user's code
-    // must never run there.
-    std::optional<engine::DedicatedThread> for_runs;
-    const bool has_one_thread = batch_threads(options.threads) == 1;
-    if (has_one_thread && !has_users_code(study.base())) for_runs.emplace();
     run_search();
   }
   journal.sync();

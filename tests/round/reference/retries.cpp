@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Divides the lost shards of a retry (docs/network/faults.md, src/protocol/dispatch/extra_work.hpp).
+// Divides the lost shards of a retry by the rule of src/protocol/dispatch/retry_division.hpp. It copies that rule, so
+// the comparison checks only the times. tests/defaults/divided_retries_test.py checks the rule.
 #include "round/reference/reference.hpp"
 
 #include <cmath>
