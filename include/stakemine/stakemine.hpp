@@ -32,7 +32,6 @@
 
 // Results, and the sentences, tables and pages about them.
 #include "stakemine/experiment/result.hpp"
-#include "stakemine/report/answer.hpp"
 #include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/page.hpp"
 #include "stakemine/report/result_figures.hpp"

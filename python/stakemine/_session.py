@@ -97,8 +97,7 @@ class Session:
             )
         now = self._attributes()
         for name in now.keys() - {*kept, *lost} if self._is_ours else ():
-            if not isinstance(now[name], _CODE):  # Older checkpoints have no methods.
-                self._set(name, Missing.VALUE)
+            self._set(name, Missing.VALUE)
         for name, value in kept.items():
             if not self._is_ours and type(value) is type(now.get(name)) is list:  # The user may hold it, as a log.
                 now[name][:] = value
@@ -158,28 +157,21 @@ def _slots_of(value: Any) -> list[str]:
 class MinerSessions:
     """Gives each miner of a group its own object of a behaviour's class, as on separate computers."""
 
-    _PREFIX = b"by miner"
-
     def __init__(self, begin: Callable[[], Session]) -> None:
         self._begin = begin
         self._sessions: dict[int, Session] = {}
-        self._common = b""  # An older checkpoint has no prefix and one object, from which all miners continue.
 
     def __call__(self, given: Any) -> Any:
         if given.miner not in self._sessions:
-            self._sessions[given.miner] = self._restored(self._common)
+            self._sessions[given.miner] = self._begin()
         return self._sessions[given.miner](given)
 
     def save(self) -> bytes:
         each = sorted((miner, session.save()) for miner, session in self._sessions.items())
-        return self._PREFIX + pickle.dumps((self._common, each))
+        return pickle.dumps(each)
 
     def load(self, saved: bytes) -> None:
-        if saved.startswith(self._PREFIX):
-            self._common, each = pickle.loads(saved[len(self._PREFIX) :])
-        else:
-            self._common, each = saved, []
-        self._sessions = {miner: self._restored(state) for miner, state in each}
+        self._sessions = {miner: self._restored(state) for miner, state in pickle.loads(saved)}
 
     def _restored(self, saved: bytes) -> Session:
         session = self._begin()

@@ -9,7 +9,7 @@ stakemine_module(NAME config
     struct_walk.cpp table/dates.cpp table/commented_rows.cpp
   SETUP_SOURCES
     axis.cpp changes.cpp codec.cpp condition.cpp description.cpp distribution.cpp distribution/csv_column.cpp
-    document.cpp explain.cpp family.cpp input_files.cpp old_names.cpp reader.cpp reference.cpp required_text.cpp
+    document.cpp explain.cpp family.cpp input_files.cpp field_entries.cpp reader.cpp reference.cpp required_text.cpp
     schedule.cpp schema.cpp shipped_configs.cpp table/file_kinds.cpp table/table_format.cpp table/table_header.cpp
     table/table_layout.cpp table/layout_cache.cpp table/table_units.cpp synonyms.cpp parameter_units.cpp unit_hints.cpp units.cpp
     graph/gml.cpp graph/graph_file.cpp graph/graph_nodes.cpp table/genesis_file.cpp

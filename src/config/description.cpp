@@ -9,7 +9,7 @@
 #include "config/interpreter.hpp"
 #include "config/key_hints.hpp"
 #include "config/key_places.hpp"
-#include "config/old_names.hpp"
+#include "config/field_entries.hpp"
 #include "config/parameter_units.hpp"
 #include "config/required_text.hpp"
 #include "config/struct_walk.hpp"
@@ -136,8 +136,7 @@ std::vector<std::string_view> ObjectDescription::legal_keys(const MemberInfo* me
   std::vector<std::string_view> legal;
   if (inline_.family != nullptr) legal.emplace_back("type");
   const auto add_keys = [&](const ObjectDescription& description) {
-    for (const auto& field : description.fields())
-      if (!field->options().is_deprecated) legal.emplace_back(field->name());
+    for (const auto& field : description.fields()) legal.emplace_back(field->name());
   };
   add_keys(*this);
   if (member != nullptr) add_keys(*member->options);
@@ -147,8 +146,8 @@ std::vector<std::string_view> ObjectDescription::legal_keys(const MemberInfo* me
 void ObjectDescription::refuse_unknown(const Value& value, Reader& reader, const MemberInfo* member,
                                        const std::vector<std::string_view>& legal) const {
   for (const Entry& entry : value.object())
-    if (!is_listed(entry.key, legal) && !is_old_key(*this, entry.key) &&
-        (member == nullptr || !is_old_key(*member->options, entry.key)))
+    if (!is_listed(entry.key, legal) && !is_spelling_of_field(*this, entry.key) &&
+        (member == nullptr || !is_spelling_of_field(*member->options, entry.key)))
       refuse_key({entry, value, legal, this, member}, reader);
 }
 
@@ -175,7 +174,7 @@ void ObjectDescription::write_own(const void* object, JsonWriter& writer) const 
     if (!chosen.member->is_built_in && !Interpreter::omits_bound_arguments) sharing = chosen.member->options;
   }
   for (const auto& field : fields_) {
-    if (!is_written(*this, *field, object) || (sharing != nullptr && sharing->find(field->name()) != nullptr)) continue;
+    if (!is_written(*field, object) || (sharing != nullptr && sharing->find(field->name()) != nullptr)) continue;
     writer.key(field->name());
     const WrittenField written{field->name(), field->options().dimension};
     field->write(object, writer);

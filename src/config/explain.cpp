@@ -2,7 +2,7 @@
 #include "stakemine/config/json.hpp"
 #include "stakemine/config/schema.hpp"
 
-#include "config/old_names.hpp"
+#include "config/field_entries.hpp"
 
 #include <algorithm>
 

@@ -25,8 +25,7 @@ const FamilyBase* family_of_field(const Field& field) {
 std::vector<const Field*> fields_within(const Field& field) {
   std::vector<const Field*> fields;
   const auto add = [&](const ObjectDescription& section) {
-    for (const auto& inner : section.fields())
-      if (!inner->options().is_deprecated) fields.push_back(inner.get());
+    for (const auto& inner : section.fields()) fields.push_back(inner.get());
   };
   if (field.nested() != nullptr) add(*field.nested());
   if (const FamilyBase* const family = family_of_field(field))

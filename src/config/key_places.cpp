@@ -19,7 +19,7 @@ const OpenSection*& innermost_section() {
 
 bool has_current_key(const ObjectDescription& section, std::string_view key) {
   const Field* const field = section.find(key);
-  return field != nullptr && !field->options().is_deprecated;
+  return field != nullptr;
 }
 
 // The keys of distributions would fit in too many places.
@@ -39,7 +39,6 @@ void find_key_below(const ObjectDescription& section, const std::string& pointer
                     std::vector<std::string>& places) {
   constexpr std::array kLargeFamilies{"task", "data", "model", "training", "network"};
   for (const auto& field : section.fields()) {
-    if (field->options().is_deprecated) continue;
     const std::string place = pointer + "/" + field->name();
     if (depth == 0 && field->name() == key && std::ranges::count(places, place) == 0) places.push_back(place);
     // The keys of small families, such as distributions, would fit in too many places.
@@ -77,7 +76,7 @@ std::vector<std::string> adjacent_places(std::string_view key, const ObjectDescr
   if (std::string above = OpenSection::place_above(key, reader); !above.empty()) places.push_back(std::move(above));
   const auto add_below = [&](const ObjectDescription& description) {
     for (const auto& field : description.fields())
-      if (!field->options().is_deprecated && has_key_within(*field, key))
+      if (has_key_within(*field, key))
         places.push_back(fmt::format("{}/{}{}/{}", reader.pointer(), field->name(),
                                      field->type_text().starts_with("list of") ? "/0" : "", key));
   };

@@ -5,7 +5,7 @@
 #include "stakemine/config/family.hpp"
 #include "stakemine/config/json.hpp"
 
-#include "config/old_names.hpp"
+#include "config/field_entries.hpp"
 
 #include <vector>
 

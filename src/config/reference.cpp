@@ -62,8 +62,7 @@ constexpr const char* kFieldTableHead = "| key | value | default | meaning |\n| 
 
 std::string field_table(const ObjectDescription& description) {
   std::string text = kFieldTableHead;
-  for (const auto& field : description.fields())
-    if (!field->options().is_deprecated) text += field_row(description, *field);
+  for (const auto& field : description.fields()) text += field_row(description, *field);
   return text;
 }
 
@@ -73,7 +72,6 @@ std::string member_options_text(const MemberInfo& member, std::map<std::string, 
   std::string rows;
   std::map<std::string, std::string> shared_keys_of_member;
   for (const auto& field : member.options->fields()) {
-    if (field->options().is_deprecated) continue;
     const std::string row = field_row(*member.options, *field);
     const auto [first, is_new] = first_member_of_row.try_emplace(row, member.name);
     if (is_new || field->options().required) {

@@ -19,14 +19,6 @@ std::optional<Value> default_of(const ObjectDescription& description, const Fiel
   return builder.take();
 }
 
-// Editors accept an old name, and mark it.
-Value old_name_schema(const Field& field) {
-  std::string text = fmt::format("Old name of \"{}\".", field.name());
-  for (const auto& [old_text, new_text] : field.options().old_name.values)
-    text += fmt::format(" \"{}\" is now \"{}\".", old_text, new_text);
-  return Value::make_object({{"description", text}, {"deprecated", true}});
-}
-
 // The member of the field's family that an object without "type" stands for; empty if there is none. Quantities and
 // optional fields do not take the type from their default.
 std::string default_member_of(const ObjectDescription& description, const Field& field) {
@@ -43,10 +35,7 @@ void add_fields(const ObjectDescription& description, SchemaBuilder& builder, Va
     // Keywords beside $ref are legal since draft 2019-09.
     schema.set("description", field->text());
     if (auto value = default_of(description, *field)) schema.set("default", std::move(*value));
-    if (field->options().is_deprecated) schema.set("deprecated", true);
     properties.set(field->name(), std::move(schema));
-    if (const OldName& old_name = field->options().old_name; !old_name.key.empty())
-      properties.set(old_name.key, old_name_schema(*field));
     if (field->options().required) required.array().emplace_back(field->name());
   }
 }

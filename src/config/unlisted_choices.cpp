@@ -3,7 +3,7 @@
 
 #include "stakemine/config/json.hpp"
 
-#include "config/old_names.hpp"
+#include "config/field_entries.hpp"
 #include "config/pointer_token.hpp"
 #include "config/required_text.hpp"
 
@@ -92,7 +92,7 @@ std::shared_ptr<const void> read_changed_options(const UnlistedChoice& choice, c
   std::shared_ptr<void> changed;
   for (const auto& field : member.options->fields()) {
     const Entry* const given = entry_of(*field, source);
-    const std::string was = is_written(*member.options, *field, before) ? json_of_field(*field, before) : "";
+    const std::string was = is_written(*field, before) ? json_of_field(*field, before) : "";
     if (was == (given != nullptr ? to_json(given->value) : "")) continue;
     if (member.copy_options == nullptr) {
       reader.error_at(field->name(), source, "cannot be changed, because the member's Options cannot be copied");

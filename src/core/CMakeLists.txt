@@ -5,7 +5,7 @@ stakemine_module(NAME core
           platform/code_file.cpp platform/single_heap.cpp special_functions.cpp
           decimal_share.cpp platform/fiber.cpp platform/thread_room.cpp
           platform/busy_time.cpp platform/child_process.cpp platform/crash_catcher.cpp platform/interleaving.cpp
-          platform/audience.cpp platform/folder_access.cpp platform/file_access.cpp normal_path.cpp shell_words.cpp
+          platform/audience.cpp platform/folder_access.cpp platform/file_access.cpp normal_path.cpp shell_command.cpp
           quoted_cells.cpp
   LIBRARIES fmt::fmt
   PRIVATE_LIBRARIES Boost::headers)

@@ -6,7 +6,7 @@
 
 namespace stakemine::engine {
 
-void ActorGroup::answered(const Responses&, Context&) {
+void ActorGroup::on_gathered(const Responses&, Context&) {
   refuse_misuse("a group that sends scatter requests must override on_gathered()");
 }
 

@@ -127,15 +127,6 @@ std::uint64_t DelegationPool::earned(std::uint32_t delegator) const {
   return static_cast<std::uint64_t>((one.earned + parts_since(one)) >> 64);
 }
 
-std::uint64_t DelegationPool::pay_out(std::uint32_t delegator) {
-  Delegator& one = delegators_[delegator];
-  settle(one);
-  const auto whole = static_cast<std::uint64_t>(one.owed >> 64);
-  one.owed -= static_cast<Parts>(whole) << 64;
-  balance_ -= whole;
-  return whole;
-}
-
 void DelegationPool::check_conserved() const {
   Parts owed = yield_ == Yield::owed ? carried_ : Parts{0}, earned = carried_;
   std::uint64_t shares = 0;

@@ -3,7 +3,7 @@ stakemine_module(NAME protocol
   SOURCES apply_attacks.cpp assigner.cpp asynchronous_coordinator.cpp attack_meter.cpp build_pipeline.cpp
           coordinator.cpp differential_privacy.cpp exchange_config.cpp faulty_transport.cpp in_flight_work.cpp
           intermittent_attackers.cpp link_delay.cpp miner.cpp miner_clocks.cpp network_transport.cpp nodes.cpp
-          old_round_members.cpp population.cpp protocol_config.cpp protocol_run.cpp redundancy.cpp reputations.cpp
+          population.cpp protocol_config.cpp protocol_run.cpp redundancy.cpp reputations.cpp
           round_aggregator.cpp round_history.cpp round_metrics.cpp round_state.cpp run_parts.cpp stake_lottery.cpp
           staleness.cpp update_store.cpp validator_population.cpp verification.cpp work_exchange.cpp work_plan.cpp
           asynchronous/asynchronous_stages.cpp asynchronous/owed_work.cpp asynchronous/pending_updates.cpp
@@ -20,7 +20,7 @@ stakemine_module(NAME protocol
           stages/epoch_updates.cpp stages/evaluate_model.cpp stages/judge_leader.cpp stages/matches.cpp
           stages/measure_contributions.cpp stages/propose_aggregate.cpp stages/protect_aggregate.cpp
           stages/rate_miners.cpp stages/record_round.cpp stages/reduce_updates.cpp stages/secure_aggregation.cpp
-          stages/settle_payments.cpp stages/stop_when.cpp stages/take_majority.cpp stages/through_tree.cpp
+          stages/settle_payments.cpp stages/stop_when.cpp stages/through_tree.cpp
           stages/verify_updates.cpp stages/verify_decisions.cpp
           transport/changed_table.cpp transport/link_windows.cpp transport/transfer_stops.cpp
           transport/engine_post.cpp transport/queued_transport.cpp transport/request_conversation.cpp

@@ -27,16 +27,13 @@ std::span<const std::pair<std::string_view, AppliesTo>> enum_names(AppliesTo) {
 }
 
 const config::ObjectDescription& ReputationConfig::description() {
-  static constexpr std::pair<std::string_view, std::string_view> kOldValues[] = {
-      {"work", "allocation"}, {"say", "aggregation"}, {"audits", "audit_rate"}};
   static const auto described =
       Description<ReputationConfig>("reputations", "Scores of miners, and what they affect.")
           .field("rule", &ReputationConfig::rule, "Computes a score from 0 to 1 from a miner's record of checks.")
           .field("applies_to", &ReputationConfig::applies_to,
                  "allocation: the weights by which shards are allocated. aggregation: the weights of updates in the "
                  "aggregate. audit_rate: miners with a low score are audited more often, the others less; the expected "
-                 "number of audits stays the same.",
-                 {.old_name = {.key = "weighs", .values = kOldValues}})
+                 "number of audits stays the same.")
           .field(
               "floor", &ReputationConfig::floor,
               "Factor for allocation and aggregation if the score is 0; it is 1 for a score of 1. Above 0, so that new "

@@ -26,7 +26,6 @@ void RoundHistory::add(const RoundRecord& record) {
 std::vector<RoundRecord> RoundHistory::kept() const {
   std::vector<RoundRecord> rounds = kept_;
   if (totals_.rounds() > 0 && rounds.back().round != last_.round) rounds.push_back(last_);
-  for (RoundRecord& round : rounds) fill_old_members(round);
   return rounds;
 }
 

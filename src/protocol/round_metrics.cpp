@@ -24,9 +24,8 @@ bool is_absent(double value) {
 }  // namespace
 
 MetricId::MetricId(std::string_view name)
-    : index_(static_cast<std::size_t>(
-          std::ranges::find_if(round_metrics(), [&](const Metric& metric) { return metric.is_named(name); }) -
-          round_metrics().begin())) {
+    : index_(static_cast<std::size_t>(std::ranges::find(round_metrics(), name, &Metric::name) -
+                                      round_metrics().begin())) {
   if (index_ < round_metrics().size()) return;
   std::vector<std::string_view> names;
   for (const Metric& metric : round_metrics()) names.push_back(metric.name);
@@ -60,7 +59,6 @@ std::optional<double> MetricRow::at(std::size_t index) const {
 
 void MetricRow::serialize(Archive& archive) {
   archive(values_);
-  if (values_.size() + 1 == round_metrics().size()) values_.push_back(kAbsent);  // It was saved without "leader".
   if (values_.size() != round_metrics().size())
     throw UserError("the checkpoint has a different number of metrics for each round");
 }
@@ -85,21 +83,18 @@ std::optional<double> MetricTotal::mean() const {
 }
 
 void RoundTotals::add(const MetricRow& round) {
-  ++rounds.count_;
+  ++rounds_;
   for (std::size_t i = 0; i < totals_.size(); ++i)
     if (const auto value = round.at(i)) totals_[i].add(*value);
   static const MetricId kAccuracyColumn{"test_accuracy"}, kTimeColumn{"virtual_time_s"}, kBytesColumn{"bytes"};
   const std::optional<double> accuracy = round[kAccuracyColumn];
   if (accuracy && (accuracy_records_.empty() || *accuracy > accuracy_records_.back().accuracy))
     accuracy_records_.push_back({*accuracy, round[kTimeColumn].value_or(0), totals_[kBytesColumn.index()].sum.value()});
-  fill_old_members(*this);
 }
 
 void RoundTotals::serialize(Archive& archive) {
-  archive(rounds.count_, totals_, accuracy_records_);
-  if (totals_.size() + 1 == round_metrics().size()) totals_.emplace_back();  // It was saved without "leader".
+  archive(rounds_, totals_, accuracy_records_);
   if (totals_.size() != round_metrics().size()) throw UserError("the checkpoint has a different number of totals");
-  fill_old_members(*this);
 }
 
 const AccuracyRecord* RoundTotals::first_with_accuracy(double accuracy) const {

@@ -41,10 +41,6 @@ stakemine_module(NAME report
     answer/untried_designs.cpp
     answer/verdicts.cpp
     answer/wait_words.cpp
-    compat/figure_topics.cpp
-    compat/stored_run_findings.cpp
-    compat/stored_study_findings.cpp
-    compat/stored_sweep_findings.cpp
     inspect/file_kind.cpp
     inspect/inspection.cpp
     inspect/inventory.cpp

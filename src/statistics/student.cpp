@@ -105,12 +105,4 @@ Interval share_interval(double share, double count) {
   return {std::max(0.0, middle - half), std::min(1.0, middle + half)};
 }
 
-Interval share_difference_interval(double a, double count_a, double b, double count_b) {
-  // Adds a success and a failure to both samples.
-  const auto adjusted = [](double share, double count) { return (share * count + 1) / (count + 2); };
-  const double p = adjusted(a, count_a), q = adjusted(b, count_b);
-  const double half = kNormalQuantile * std::sqrt(p * (1 - p) / (count_a + 2) + q * (1 - q) / (count_b + 2));
-  return {p - q - half, p - q + half};
-}
-
 }  // namespace stakemine::statistics

@@ -96,7 +96,7 @@ ScaleFits fit_scale(const ScaleStudy& study, std::span<const TrialRecord> record
   return fits;
 }
 
-std::vector<Gain> gains_without_limits(const ScaleStudy& study, std::span<const TrialRecord> records) {
+std::vector<LimitGain> gains_without_limits(const ScaleStudy& study, std::span<const TrialRecord> records) {
   std::map<std::uint64_t, double> usual_s, usual_flop;  // by repetition
   std::map<Limit, std::vector<double>> factors;
   for (const TrialRecord& record : records) {
@@ -116,12 +116,11 @@ std::vector<Gain> gains_without_limits(const ScaleStudy& study, std::span<const 
       factors[*cell.without].push_back(usual->second / time_s * (before > 0 && work > 0 ? work / before : 1));
     }
   }
-  std::vector<Gain> gains;
-  for (const auto& [limit, values] : factors) {
-    const SpeedFactor mean = mean_of_factors(values);
-    gains.push_back({limit, mean.value, mean.interval});
-  }
-  std::ranges::stable_sort(gains, std::greater<>{}, &Gain::factor);
+  const experiment::ExperimentConfig largest = base_of_size(study, study.sizes().back());
+  std::vector<LimitGain> gains;
+  for (const auto& [limit, values] : factors)
+    gains.push_back({std::string{name_of(limit)}, mean_of_factors(values), changes_without(limit, largest)});
+  std::ranges::stable_sort(gains, std::greater<>{}, [](const LimitGain& gain) { return gain.factor.value; });
   return gains;
 }
 

@@ -70,7 +70,6 @@ inline std::map<std::string, Changes> feature_examples() {
       {"accumulate in a tree", sums + set("/exchange/type=tree")},
       {"notice_leave", set("/protocol/notice_leave=true")},
       {"match_speed", training("match_speed=true")},
-      {"a majority of replicated copies", copies + set("/protocol/replication/take=majority")},
       {"verification", audit},
       {"verification that recomputes", audit},
       {"verification by copies", central + set("/protocol/verification=majority")},

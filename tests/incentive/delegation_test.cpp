@@ -24,10 +24,9 @@ TEST(DelegationPool, SharesRewardsByStakeAtTheirTime) {
   EXPECT_EQ(pool.reward(400), 100U);  // 100 and 200 to the delegators
   pool.undelegate(0, 100);
   EXPECT_EQ(pool.reward(400), 100U);  // 300 to the second delegator
-  EXPECT_EQ(pool.pay_out(0), 400U);
-  EXPECT_EQ(pool.pay_out(1), 500U);
-  EXPECT_EQ(pool.pay_out(1), 0U);
-  EXPECT_EQ(pool.pay_out(2), 0U);
+  EXPECT_EQ(pool.owed(0), 400U);
+  EXPECT_EQ(pool.owed(1), 500U);
+  EXPECT_EQ(pool.owed(2), 0U);
   pool.check_conserved();
 }
 
@@ -41,12 +40,9 @@ TEST(DelegationPool, WithoutStakeTheValidatorGetsEverything) {
 TEST(DelegationPool, KeepsFractionsUntilTheyAreWholeUnits) {
   DelegationPool pool(3, 0);
   for (std::uint32_t i = 0; i < 3; ++i) pool.delegate(i, 1);
-  std::uint64_t paid = 0;
   for (int k = 1; k <= 300; ++k) {
     pool.reward(1);
-    paid += pool.pay_out(0);  // frequent payouts lose nothing
-    EXPECT_EQ(paid, static_cast<std::uint64_t>(k / 3));
-    EXPECT_EQ(pool.owed(1), paid);
+    EXPECT_EQ(pool.owed(1), static_cast<std::uint64_t>(k / 3));
   }
   pool.check_conserved();
 }
@@ -59,7 +55,6 @@ TEST(DelegationPool, EqualsSharingEachReward) {
     const std::uint32_t n = 1 + static_cast<std::uint32_t>(random.below(6));
     DelegationPool pool(n, 0.125);
     std::vector<Fraction> owed(n, 0);
-    std::vector<std::uint64_t> paid(n, 0);
     std::uint64_t taken_in = 0, commission = 0;
     const int size = static_cast<int>(random.below(50));
     for (int k = 0; k < 300; ++k) {
@@ -70,9 +65,6 @@ TEST(DelegationPool, EqualsSharingEachReward) {
           break;
         case 1:
           pool.undelegate(who, random.below(pool.stake(who) + 1));
-          break;
-        case 2:
-          paid[who] += pool.pay_out(who);
           break;
         default: {
           const std::uint64_t amount = random.bits() >> (63 - size);
@@ -85,10 +77,10 @@ TEST(DelegationPool, EqualsSharingEachReward) {
         }
       }
       pool.check_conserved();
-      ASSERT_EQ(taken_in, commission + std::accumulate(paid.begin(), paid.end(), std::uint64_t{0}) + pool.balance());
+      ASSERT_EQ(taken_in, commission + pool.balance());
     }
     for (std::uint32_t i = 0; i < n; ++i) {
-      const auto found = paid[i] + pool.owed(i);
+      const auto found = pool.owed(i);
       EXPECT_NEAR(Fraction(found - owed[i]).convert_to<double>(), -0.5, 0.501);
     }
   }
@@ -108,7 +100,7 @@ TEST(DelegationPool, AcceptsTheLargestAmounts) {
   DelegationPool small(1, 0);
   small.delegate(0, 1);
   small.reward(most);
-  EXPECT_EQ(small.pay_out(0), most);
+  EXPECT_EQ(small.owed(0), most);
 }
 
 TEST(DelegationPool, SlashesAllDelegatorsInProportion) {
@@ -144,8 +136,8 @@ TEST(DelegationPool, CompoundingIncreasesAllStakesInProportion) {
   EXPECT_EQ(pool.stake(1), 600U);
   EXPECT_EQ(pool.undelegate(0, 100), 100U);
   pool.credit(0, 200);
-  EXPECT_EQ(pool.pay_out(0), 200U);
-  EXPECT_EQ(pool.balance(), 0U);
+  EXPECT_EQ(pool.owed(0), 200U);
+  EXPECT_EQ(pool.balance(), 200U);
   pool.check_conserved();
 }
 

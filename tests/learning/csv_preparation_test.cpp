@@ -47,7 +47,7 @@ class CsvPreparation : public ::testing::Test {
   }
   CsvProfile profile(const std::string& text) {
     std::ofstream(path_, std::ios::binary) << text;
-    return profile_csv(path_);
+    return profile_csv_files({&path_, 1}, {});
   }
 
   const std::string path_ =

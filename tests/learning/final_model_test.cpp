@@ -5,6 +5,7 @@
 #include "stakemine/learning/csv_source.hpp"
 #include "stakemine/learning/holder_scores.hpp"
 #include "stakemine/learning/miner_held_placements.hpp"
+#include "stakemine/learning/new_rows.hpp"
 #include "stakemine/learning/trained_model.hpp"
 
 #include <algorithm>
@@ -136,7 +137,7 @@ TEST_F(StoredModel, PredictsAFileAsItPredictedTheSameRowsBefore) {
     write_trained_model(
         out, {.model = choice, .classes = data.class_names, .preparation = data.preparation, .parameters = parameters});
     out.close();
-    const Predictions found = predict_file(read_trained_model(folder_ / "model.json"), file, {});
+    const Predictions found = predict_rows(read_trained_model(folder_ / "model.json"), {file}, {});
     ASSERT_EQ(found.outputs.rows, data.rows());
     for (std::size_t row = 0; row < data.rows(); ++row)
       EXPECT_THAT(found.outputs.row(data.source_rows[row]), ::testing::ElementsAreArray(expected.row(row))) << name;
@@ -178,9 +179,9 @@ TEST_F(StoredModel, RowsWithAMissingValueThatHasNoSubstituteGetNoPrediction) {
                              .classes = data.class_names,
                              .preparation = data.preparation,
                              .parameters = {1, 0, 0, 0}};
-  const Predictions found = predict_file(trained, write("new.csv", "id,x\n7,5\n8,\n"), {});
+  const Predictions found = predict_rows(trained, {write("new.csv", "id,x\n7,5\n8,\n")}, {});
   EXPECT_THAT(found.has_values, ElementsAre(true, false));
-  EXPECT_THROW((void)predict_file(trained, write("other.csv", "id,z\n7,5\n"), {}), UserError);
+  EXPECT_THROW((void)predict_rows(trained, {write("other.csv", "id,z\n7,5\n")}, {}), UserError);
 }
 
 TEST_F(StoredModel, EachNamedMinerIsMeasuredOnItsOwnTestRows) {

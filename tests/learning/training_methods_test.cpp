@@ -4,7 +4,7 @@
 #include "stakemine/learning/federated_averaging.hpp"
 #include "stakemine/learning/linear_regression.hpp"
 #include "stakemine/learning/scaffold.hpp"
-#include "stakemine/learning/schedule.hpp"
+#include "stakemine/config/schedule.hpp"
 
 #include <array>
 #include <cmath>
@@ -170,14 +170,14 @@ TEST(DistributedGradient, BatchesAreDrawnWithoutReplacementAndUnbiased) {
   EXPECT_EQ(training.update_flops(LinearRegression{{}}, {1, 1}, 3), 2 * 4.0 * 2);
 }
 
-double factor(const config::Choice<Schedule>& schedule, Round round) {
+double factor(const config::Choice<config::Schedule>& schedule, Round round) {
   return schedule.make()->factor(round);
 }
 
 TEST(Schedule, EveryScheduleStartsAtOneAndNeverIncreases) {
-  for (const auto& member : Schedule::family().members()) {
+  for (const auto& member : config::Schedule::family().members()) {
     SCOPED_TRACE(member.info.name);
-    const auto schedule = Schedule::family().choose(member.info.name).make();
+    const auto schedule = config::Schedule::family().choose(member.info.name).make();
     double before = 1;
     EXPECT_EQ(schedule->factor(1), 1);
     for (Round round = 2; round < 500; ++round) {
@@ -190,25 +190,25 @@ TEST(Schedule, EveryScheduleStartsAtOneAndNeverIncreases) {
 }
 
 TEST(Schedule, FactorsEqualHandComputedValues) {
-  EXPECT_EQ(factor(Schedule::family().choose("step"), 100), 1);
-  EXPECT_DOUBLE_EQ(factor(Schedule::family().choose("step"), 201), 0.01);
-  const ExponentialSchedule exponential{{{}, 0.5}};
+  EXPECT_EQ(factor(config::Schedule::family().choose("step"), 100), 1);
+  EXPECT_DOUBLE_EQ(factor(config::Schedule::family().choose("step"), 201), 0.01);
+  const config::ExponentialSchedule exponential{{{}, 0.5}};
   EXPECT_DOUBLE_EQ(exponential.factor(4), 0.125);
-  const InverseSchedule inverse{{{}, 0.5}};
+  const config::InverseSchedule inverse{{{}, 0.5}};
   EXPECT_DOUBLE_EQ(inverse.factor(3), 0.5);
-  const CosineSchedule cosine{{{}, 8, 0.2}};
+  const config::CosineSchedule cosine{{{}, 8, 0.2}};
   EXPECT_DOUBLE_EQ(cosine.factor(5), 0.6);
   EXPECT_DOUBLE_EQ(cosine.factor(3), 0.2 + 0.4 * (1 + std::cos(std::numbers::pi / 4)));
   EXPECT_DOUBLE_EQ(cosine.factor(9), 0.2);
   EXPECT_DOUBLE_EQ(cosine.factor(1000), 0.2);
-  const ExponentialSchedule warm{{{.warm_up = 4}, 0.5}};
+  const config::ExponentialSchedule warm{{{.warm_up = 4}, 0.5}};
   EXPECT_DOUBLE_EQ(warm.factor(1), 0.25);
   EXPECT_DOUBLE_EQ(warm.factor(3), 0.75 * 0.25);
   EXPECT_DOUBLE_EQ(warm.factor(5), 0.0625);
 }
 
 TEST(Schedule, ScalesTheLearningRateOfEveryMethod) {
-  const auto schedule = Schedule::family().choose("inverse");  // 1 / 1.01 in round 2
+  const auto schedule = config::Schedule::family().choose("inverse");  // 1 / 1.01 in round 2
   const std::vector<double> begin{0.3, -0.2};
   const auto g = kMiners[0].gradient({0.3, -0.2});
   const FederatedAveraging averaging{{{.learning_rate = 0.1, .schedule = schedule}}};

@@ -163,8 +163,8 @@ TEST_F(UsersTables, NewRowsMayHaveAnotherFormThanTheTrainingRows) {
                        .classes = data.class_names,
                        .preparation = data.preparation,
                        .parameters = {0.1, 0.2, 0.3, 0.1, 0.5, 0.1, 0.7, 0.2, 0, 0}};
-  const std::vector<double> expected = predict_file(trained, input.write(text), {}).outputs.data;
-  EXPECT_EQ(predict_file(trained, input.write("Sex;X;Seen\nf;1,5;20.1.1970\nm;NA;2.1.1970\n"), {}).outputs.data,
+  const std::vector<double> expected = predict_rows(trained, {input.write(text)}, {}).outputs.data;
+  EXPECT_EQ(predict_rows(trained, {input.write("Sex;X;Seen\nf;1,5;20.1.1970\nm;NA;2.1.1970\n")}, {}).outputs.data,
             expected);
   for (Feature& feature : trained.preparation.features) {  // as 0.2.0 stored a file with a space after each comma
     feature.column.insert(0, " ");
@@ -173,7 +173,7 @@ TEST_F(UsersTables, NewRowsMayHaveAnotherFormThanTheTrainingRows) {
   std::ostringstream stored;
   write_trained_model(stored, trained);
   trained = read_trained_model(input.write(stored.str()));
-  EXPECT_EQ(predict_file(trained, input.write(text), {}).outputs.data, expected);
+  EXPECT_EQ(predict_rows(trained, {input.write(text)}, {}).outputs.data, expected);
 }
 
 TEST_F(UsersTables, LibsvmFilesMayBeCompressedAndHaveQueries) {

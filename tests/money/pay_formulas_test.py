@@ -119,7 +119,7 @@ class Claims(unittest.TestCase):
 
     def test_second_copies_are_rated(self) -> None:
         miners = [group("a", 4), group("b")]
-        for replication in ({"copies": 2}, {"copies": 3, "take": "majority"}):
+        for replication in ({"copies": 2}, {"copies": 3}):
             for more in (YUMA, {"incentives": {"reward": "work_times_quality"}}):
                 run = Run(rounds=30, task=LEARNING, miners=miners, protocol={"replication": replication}, **more)
                 for share in run.shares:
@@ -171,7 +171,7 @@ class Offences(unittest.TestCase):
 
     def test_checks_do_not_remove_the_penalty_for_invalid_updates(self) -> None:
         miners = [group("a", 4), group("bad", behavior="infinite")]
-        protocols = ({}, AUDIT_ALL, {"replication": {"copies": 3, "take": "majority"}})
+        protocols = ({}, AUDIT_ALL, {"verification": "majority"})
         for protocol, kind in [*((protocol, "invalid_result") for protocol in protocols), (AUDIT_ALL, "wrong_result")]:
             run = Run(rounds=1, task=LEARNING, miners=miners, protocol=protocol, incentives={"slashing": {kind: 0.5}})
             self.assertEqual(run.offences[kind]["slashed"], 50 * TOKEN)

@@ -40,7 +40,6 @@ COMPLETE: list[dict[str, Any]] = [
     {"runtime": {"clock": "wall"}, "protocol": {"dispatch": {"backups": 1}}},
     {"runtime": {"clock": "wall"}, "protocol": {"replication": {"copies": 2}}, "faults": {"duplicates": {"rate": 0.5}}},
     {"protocol": {"replication": {"copies": 2}}},
-    {"miners": RIDER, "protocol": {"replication": {"copies": 3, "take": "majority"}}},
     {"miners": RIDER, "protocol": {"verification": "majority"}},
     {"miners": RIDER, "protocol": PIECES},
     {"miners": RIDER, "protocol": PIECES | GUIDED},

@@ -91,30 +91,6 @@ TEST(RoundHistory, TotalsIncludeRoundsThatAreNotKept) {
   EXPECT_EQ(totals["commit_latency_s"].maximum, static_cast<double>(kRounds - kRounds % 5));
 }
 
-TEST(RoundHistory, FillsTheOldMembersAlsoAfterRestoring) {
-  RoundHistory saved, history;
-  add(saved, 70);
-  Archive out;
-  out(saved);
-  Archive in{out.bytes()};
-  in(history);
-  const RoundRecord last = history.kept().back();
-  EXPECT_EQ(last.messages, 140U);
-  EXPECT_FALSE(last.updated);
-  EXPECT_EQ(last.vain_s, 0.1);
-  EXPECT_EQ(last.commit_latency_s, 70);
-  EXPECT_EQ(last.test_accuracy, std::nullopt);
-  const RoundTotals& totals = history.totals();
-  EXPECT_EQ(std::uint64_t{totals.rounds}, 70U);
-  EXPECT_EQ(totals.without_update, 7U);
-  EXPECT_EQ(totals.messages, 70U * 71U);
-  EXPECT_EQ(totals.incomplete, 10U);
-  EXPECT_EQ(totals.attack_rejected.value(), 0.5);
-  EXPECT_EQ(totals.attack_let_through.value(), std::nullopt);
-  EXPECT_EQ(totals.commit_latency_largest_s, 70);
-  EXPECT_EQ(totals.checks.wrong_results, 2U * 23U);
-}
-
 TEST(RoundHistory, ContinuesFromASavedStateWithTheSameBits) {
   for (const Round cut : {Round{1}, kMaximum, kMaximum + 1, 2 * kMaximum + 7}) {
     RoundHistory whole{{9}}, first{{9}}, second{{9}};

@@ -15,7 +15,6 @@ import stakemine as sm
 import manual_examples
 import numpy as np
 import torch
-from stakemine._torch.copies import checksum_of
 from torch import nn
 from torch.nn import functional
 from torch.nn.utils import prune
@@ -398,14 +397,10 @@ class StoredRuns(Case):
             model = {"/task/model": sm.TorchModel(names["Net"](4, 2))}
             return sm.run(network(None), set=model, out=f"{folder}/run", resume=True).digest
 
-        def as_in_older_releases(*parts):
-            return checksum_of(*parts).rpartition(":")[2]
-
-        with tempfile.TemporaryDirectory() as new, tempfile.TemporaryDirectory() as old:
-            with mock.patch("stakemine._torch.working_module.checksum_of", as_in_older_releases):
-                first = run(old, " * 2")
-            self.assertEqual([run(folder, " * 2") for folder in (old, new, new)], [first] * 3)
-            for folder, result in ((new, " * 3"), (new, " / 2"), (old, " * 2.5")):
+        with tempfile.TemporaryDirectory() as folder:
+            first = run(folder, " * 2")
+            self.assertEqual(run(folder, " * 2"), first)
+            for result in (" * 3", " / 2"):
                 with self.subTest(result), self.assertWarnsRegex(RuntimeWarning, "computed again"):
                     self.assertNotEqual(run(folder, result), first)
 

@@ -131,7 +131,6 @@ std::optional<Span> drawn_range(const std::string& name) {
       {"verification.quorum", {2, 3}},
       {"verification.needed", {1, 5}},
       {"reputation.needed", {1, 5}},
-      {"reputations.weighs", {1, 1}},
       {"incentives.delegation", {1, 1}},
       {"retransmit.attempts", {2, 8}},
       {"fault_window.rate", {0, 0.6}},

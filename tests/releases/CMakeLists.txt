@@ -22,8 +22,3 @@ foreach(script IN LISTS scripts)
   add_test(NAME releases.${name} COMMAND ${Python_EXECUTABLE} ${script} $<TARGET_FILE:stakemine>)
   set_tests_properties(releases.${name} PROPERTIES TIMEOUT 900 ENVIRONMENT "${environment}")
 endforeach()
-
-# The package test builds this program. This target only tells linters and editors where its headers are.
-add_library(old_program_source OBJECT EXCLUDE_FROM_ALL old_program/main.cpp)
-target_include_directories(old_program_source PRIVATE ${PROJECT_SOURCE_DIR}/include/compat)
-target_link_libraries(old_program_source PRIVATE stakemine::experiment)

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/report/answer.hpp"
 
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/report/comparison.hpp"
 #include "stakemine/report/result_figures.hpp"
+#include "stakemine/report/scale_report.hpp"
+#include "stakemine/report/stress_report.hpp"
 #include "stakemine/report/whatif.hpp"
 #include "stakemine/report/wording.hpp"
 
@@ -59,7 +60,7 @@ TEST(FormatResult, GivesTheMarginOneDigit) {
 TEST(RunAnswer, ComparesTheRulesAndDoesNotAdviseThatOfTheRun) {
   EXPECT_THAT(printed(tested_result()), AllOf(HasSubstr("(this run) yes 96.0 % trimmed_mean no 97.0 % mean yes 40.0 %"),
                                               HasSubstr("test rows 500")));
-  EXPECT_THAT(answer_of(tested_result()).text, StartsWith("Accuracy 96.0 %"));
+  EXPECT_THAT(findings_of(tested_result()).answer().text, StartsWith("Accuracy 96.0 %"));
 }
 
 TEST(RunAnswer, RecommendsAnotherRuleThanThatOfTheRun) {
@@ -67,21 +68,21 @@ TEST(RunAnswer, RecommendsAnotherRuleThanThatOfTheRun) {
   result.summary.attack->baselines[0].test_accuracy = 0.3;
   result.summary.attack->baselines[2].test_accuracy = 0.9;
   result.summary.attack->baselines[2].changes = {"/aggregation=mean"};
-  EXPECT_THAT(answer_of(result).text, HasSubstr("`mean`, accuracy 90.0 %"));
+  EXPECT_THAT(findings_of(result).answer().text, HasSubstr("`mean`, accuracy 90.0 %"));
 }
 
 TEST(RunAnswer, SeesNoDifferenceWhereThereIsNone) {
   experiment::RunResult result = tested_result();
   result.summary.attack->baselines[2].test_accuracy = 0.97;
   result.summary.attack->baselines[2].changes = {"/aggregation=mean"};
-  EXPECT_THAT(answer_of(result).text, StartsWith("Accuracy 96.0 %"));
+  EXPECT_THAT(findings_of(result).answer().text, StartsWith("Accuracy 96.0 %"));
 }
 
 TEST(RunAnswer, SaysThatNoRuleWithstandsTheAttack) {
   experiment::RunResult result = tested_result();
   result.summary.test_accuracy = result.summary.attack->baselines[0].test_accuracy = 0.5;
   EXPECT_THAT(printed(result), HasSubstr("yes 50.0 % learned nothing trimmed_mean no 97.0 % mean yes 40.0 %"));
-  EXPECT_EQ(answer_of(result).text, "The model is no better than a guess.");
+  EXPECT_EQ(findings_of(result).answer().text, "The model is no better than a guess.");
   result.summary.attack->baselines[1].test_accuracy = 0.5;
   EXPECT_THAT(printed(result), HasSubstr("trimmed_mean no 50.0 % learned nothing"));
 }
@@ -95,17 +96,17 @@ TEST(RunAnswer, SaysThatNothingWasLearned) {
   EXPECT_THAT(printed(honest_result(0.53)), ContainsRegex("no better than a guess.*accuracy 53.0 %.*majority-class baseline 50.0 %"));
   experiment::RunResult result = honest_result(0.53);
   result.summary.train_loss = std::numeric_limits<double>::infinity();
-  EXPECT_THAT(answer_of(result).text, StartsWith("The training diverged"));
+  EXPECT_THAT(findings_of(result).answer().text, StartsWith("The training diverged"));
 }
 
 TEST(RunAnswer, DoesNotDenyAGainThatFewTestRowsCannotShow) {
   experiment::RunResult result = honest_result(0.65);
   result.summary.test_rows->count = 20;
-  EXPECT_THAT(answer_of(result).text, StartsWith("The model is not clearly better than a guess"));
+  EXPECT_THAT(findings_of(result).answer().text, StartsWith("The model is not clearly better than a guess"));
   result.summary.test_accuracy = 0.55;
-  EXPECT_THAT(answer_of(result).text, StartsWith("The model is not clearly better than a guess"));
+  EXPECT_THAT(findings_of(result).answer().text, StartsWith("The model is not clearly better than a guess"));
   result.summary.test_accuracy = result.summary.test_rows->most_frequent_class = 1;
-  EXPECT_THAT(answer_of(result).basis, HasSubstr("All test rows have one class"));
+  EXPECT_THAT(findings_of(result).answer().basis, HasSubstr("All test rows have one class"));
 }
 
 TEST(RunAnswer, DoesNotClearAnAttackThatMadeTheTrainingDiverge) {
@@ -125,9 +126,10 @@ TEST(RunAnswer, ShowsABackdoorThatNoRuleStops) {
   baselines[2].test_accuracy = 0.95;
   result.summary.attack->targeted_success_rate = baselines[0].targeted_success_rate = 0.98;
   baselines[2].targeted_success_rate = 1;
-  EXPECT_THAT(answer_of(result).text, HasSubstr("success of the attack 98.0 %"));
+  EXPECT_THAT(findings_of(result).answer().text, HasSubstr("success of the attack 98.0 %"));
   EXPECT_THAT(printed(result), ContainsRegex("yes 96.0 % 98.0 %.* mean yes 95.0 % 100 %"));
-  EXPECT_THAT(describe(result), testing::Contains(HasSubstr("includes the model's ordinary errors")));
+  EXPECT_THAT(findings_of(result).texts({FindingRank::warning, FindingRank::story}),
+              testing::Contains(HasSubstr("includes the model's ordinary errors")));
   EXPECT_THAT(answer_target(result, 2).record.key_figures,
               testing::Contains(testing::FieldsAre("attack/targeted_success_rate", 0.98)))
       << "in whatif";
@@ -138,14 +140,14 @@ TEST(RunAnswer, SaysThatAnAttackNeverHappened) {
   experiment::Baseline& honest = result.summary.attack->baselines[1];
   honest.aggregation = "mean";
   honest.train_loss = result.summary.train_loss;
-  EXPECT_THAT(answer_of(result).basis, HasSubstr("the rule is not tested"));
+  EXPECT_THAT(findings_of(result).answer().basis, HasSubstr("the rule is not tested"));
 }
 
 TEST(RunAnswer, WarnsOfForgedCommits) {
   experiment::RunResult result = honest_result(0.96);
   result.summary.quorum.emplace().forged = 2;
-  EXPECT_THAT(answer_of(result).text, HasSubstr("forged rounds 2"));
-  EXPECT_THAT(answer_of(result).basis, HasSubstr("In 2 of 3 rounds, validators committed a forged aggregate"));
+  EXPECT_THAT(findings_of(result).answer().text, HasSubstr("forged rounds 2"));
+  EXPECT_THAT(findings_of(result).answer().basis, HasSubstr("In 2 of 3 rounds, validators committed a forged aggregate"));
 }
 
 TEST(RunAnswer, ShowsALargeMinerThatGetsNothing) {
@@ -163,9 +165,9 @@ TEST(RunAnswer, WarnsIfVerificationRejectsManyCorrectUpdates) {
   experiment::VerificationReport& checks = result.summary.verification.emplace();
   checks.results = 200;
   checks.right_rejected = 179;
-  EXPECT_THAT(answer_of(result).basis, HasSubstr("rejected 179 of 200 updates"));
+  EXPECT_THAT(findings_of(result).answer().basis, HasSubstr("rejected 179 of 200 updates"));
   checks.right_rejected = 20;
-  EXPECT_EQ(answer_of(result).basis, "");
+  EXPECT_EQ(findings_of(result).answer().basis, "");
 }
 
 TEST(RunAnswer, NamesAGuessThatIsAsOftenRight) {
@@ -189,16 +191,16 @@ TEST(RunAnswer, JudgesARareOutcomeByItsAuc) {
   scores.figures.auc = 0.8;  // The standard error is 0.049.
   EXPECT_THAT(printed(result), ContainsRegex(R"(AUC 0.80* \(95 % CI 0.[67][0-9]* to 0.[89].*of "died")"));
   scores.figures.auc = 0.58;
-  EXPECT_THAT(answer_of(result).text, StartsWith("The model is no better than a guess"));
+  EXPECT_THAT(findings_of(result).answer().text, StartsWith("The model is no better than a guess"));
 }
 
 TEST(RunAnswer, StatesRefusedRounds) {
   experiment::RunResult result = honest_result(0.96);
   result.summary.rounds_without_update = 1;
-  EXPECT_EQ(answer_of(result).basis, "In 1 of 3 rounds, the model did not change.");
+  EXPECT_EQ(findings_of(result).answer().basis, "In 1 of 3 rounds, the model did not change.");
   result.summary.rounds_without_update = 3;
   result.summary.last_refusal = "too much weight is hostile";
-  EXPECT_EQ(answer_of(result).text, "The model learned nothing, because it never changed: too much weight is hostile.");
+  EXPECT_EQ(findings_of(result).answer().text, "The model learned nothing, because it never changed: too much weight is hostile.");
 }
 
 TEST(RunAnswer, ShowsThatDishonestyPays) {
@@ -212,14 +214,14 @@ TEST(RunAnswer, ShowsThatDishonestyPays) {
 
 TEST(RunAnswer, ExistsWithoutAModelAndWithoutRounds) {
   experiment::RunResult result;
-  EXPECT_EQ(answer_of(result).text, "No round was finished, so there is no result.");
+  EXPECT_EQ(findings_of(result).answer().text, "No round was finished, so there is no result.");
   result.summary.rounds = 2;
   result.summary.miners = 5;
   result.summary.virtual_time_s = 3;
-  EXPECT_EQ(answer_of(result).text, "Round time 1.5 s");
+  EXPECT_EQ(findings_of(result).answer().text, "Round time 1.5 s");
   result.summary.work_total = 10'000;
   result.summary.faults.emplace().lost_shards = 1'004;
-  EXPECT_EQ(answer_of(result).text, "Round time 1.5 s, lost work 10.0 %");
+  EXPECT_EQ(findings_of(result).answer().text, "Round time 1.5 s, lost work 10.0 %");
 }
 
 ScaleReport scale_report(const std::string& miners, std::size_t missing_runs = 0) {
@@ -241,7 +243,7 @@ ScaleReport scale_report(const std::string& miners, std::size_t missing_runs = 0
 // One miner receives and computes all ten shards in 10.248 s. With one shard each, a round takes 1.068 s.
 TEST(ScaleAnswer, NamesTheBottleneckAndWhatItsRemovalBrings) {
   const ScaleReport report = scale_report(R"([{"count": 9, "stake": 1}, {"count": 1, "stake": 1e6}])");
-  EXPECT_THAT(answer_of(report).text, ContainsRegex(R"(as written: 10.2 s.*Bottleneck.*unequal stake \(9.6×)"));
+  EXPECT_THAT(findings_of(report).answer().text, ContainsRegex(R"(as written: 10.2 s.*Bottleneck.*unequal stake \(9.6×)"));
   EXPECT_THAT(findings_of(report).texts({FindingRank::detail}),
               testing::Contains(ContainsRegex("option equal work.*gain 9.6×.*/allocation/weighting=equal")));
 }
@@ -249,11 +251,11 @@ TEST(ScaleAnswer, NamesTheBottleneckAndWhatItsRemovalBrings) {
 TEST(ScaleAnswer, NamesNoBottleneckBeforeTheSearchHasEnded) {
   const ScaleReport report = scale_report(R"([{"count": 9, "stake": 1}, {"count": 1, "stake": 1e6}])", 1);
   EXPECT_FALSE(report.limits.empty());
-  EXPECT_THAT(answer_of(report).text, testing::Not(testing::HasSubstr("Bottleneck")));
+  EXPECT_THAT(findings_of(report).answer().text, testing::Not(testing::HasSubstr("Bottleneck")));
 }
 
 TEST(ScaleAnswer, NamesNoneIfThereIsNone) {
-  EXPECT_EQ(answer_of(scale_report(R"([{"count": 10, "speed": "100 Mflop/s"}])")).text,
+  EXPECT_EQ(findings_of(scale_report(R"([{"count": 10, "speed": "100 Mflop/s"}])")).answer().text,
             "Decision: 10 nodes, 10.1 s a round, as written.");
 }
 
@@ -290,7 +292,7 @@ TEST(ComparisonAnswer, JudgesAccuracyTimeAndSeeds) {
   const std::vector<std::string> names{"a", "b"};
   const auto rows = [&] { return findings_of(runs, names).texts({FindingRank::line}); };
   for (StoredRun& run : runs) run.config = config::Value::make_object({{"seed", 1}});
-  EXPECT_EQ(answer_of(runs, names).text, "These runs are the same: every event in them is equal.");
+  EXPECT_EQ(findings_of(runs, names).answer().text, "These runs are the same: every event in them is equal.");
   for (StoredRun& run : runs) run.result.summary.rounds = run.result.summary.work_total = 1;
   runs[0].result.summary.digest = "0";
   runs[0].result.summary.virtual_time_s = 10;
@@ -298,36 +300,36 @@ TEST(ComparisonAnswer, JudgesAccuracyTimeAndSeeds) {
   runs[1].config = config::Value::make_object({{"seed", 1}, {"aggregation", "krum"}});
   for (StoredRun& run : runs) run.directory = "run";
   EXPECT_THAT(names_of(runs), ElementsAre("no aggregation", "aggregation krum"));
-  EXPECT_EQ(answer_of(runs, names).text, "Lowest simulated time: `a`, 10 s; tied with `b`.");
+  EXPECT_EQ(findings_of(runs, names).answer().text, "Lowest simulated time: `a`, 10 s; tied with `b`.");
   runs[1].result.summary.virtual_time_s = 20;
-  EXPECT_EQ(answer_of(runs, names).text, "Lowest simulated time: `a`, 10 s.");
+  EXPECT_EQ(findings_of(runs, names).answer().text, "Lowest simulated time: `a`, 10 s.");
   runs[0].result.summary.useful_shards = 4;
   runs[1].result.summary.useful_shards = 40;
-  EXPECT_THAT(answer_of(runs, names).text, EndsWith("with the most useful work: `b`, 20 s."));
+  EXPECT_THAT(findings_of(runs, names).answer().text, EndsWith("with the most useful work: `b`, 20 s."));
   runs[1].config = config::Value::make_object({{"seed", 1}, {"miners", 10}});
   EXPECT_THAT(rows(), ElementsAre(HasSubstr("useful work 4,"), HasSubstr("useful work 40,")));
   runs[1].config = config::Value::make_object({{"seed", 1}, {"aggregation", "krum"}});
   runs[0].result.summary.useful_shards = 40;
   runs[1].result.summary.rounds = 5;
-  EXPECT_THAT(answer_of(runs, names).text, HasSubstr("`a`, 10 s"));
+  EXPECT_THAT(findings_of(runs, names).answer().text, HasSubstr("`a`, 10 s"));
   EXPECT_THAT(rows(), ElementsAre(HasSubstr("rounds 1,"), HasSubstr("rounds 5,")));
   runs[1].result.summary.train_loss = 1;
-  EXPECT_THAT(answer_of(runs, names).text, StartsWith("Lowest simulated time")) << "no other measure is common";
+  EXPECT_THAT(findings_of(runs, names).answer().text, StartsWith("Lowest simulated time")) << "no other measure is common";
   for (StoredRun& run : runs) {
     run.result.summary.test_rows = learning::TestRows{.count = 1000};
     run.result.summary.test_accuracy = 0.9;
   }
-  EXPECT_THAT(answer_of(runs, names).text,
+  EXPECT_THAT(findings_of(runs, names).answer().text,
               AllOf(StartsWith("Highest accuracy: `a`, 90.0 %"), EndsWith("tied with `b`.")));
   runs[1].result.summary.test_accuracy = 0.88;
-  EXPECT_THAT(answer_of(runs, names).text, EndsWith("undecided against `b`."));
+  EXPECT_THAT(findings_of(runs, names).answer().text, EndsWith("undecided against `b`."));
   runs[1].result.summary.test_accuracy = 0.8;
-  EXPECT_EQ(answer_of(runs, names).text, "Highest accuracy: `a`, 90.0 %, but round time 10 s (`b`: 4 s).");
+  EXPECT_EQ(findings_of(runs, names).answer().text, "Highest accuracy: `a`, 90.0 %, but round time 10 s (`b`: 4 s).");
   runs[0].result.summary.privacy.emplace().epsilon = 8;
   runs[1].result.summary.privacy.emplace().epsilon = 1;
-  EXPECT_THAT(answer_of(runs, names).text, HasSubstr("epsilon 8 (`b`: 1)"));
+  EXPECT_THAT(findings_of(runs, names).answer().text, HasSubstr("epsilon 8 (`b`: 1)"));
   runs[1].config = config::Value::make_object({{"seed", 2}});
-  EXPECT_THAT(answer_of(runs, names).text, StartsWith("Mean accuracy of 2 seeds: 85.0 %"));
+  EXPECT_THAT(findings_of(runs, names).answer().text, StartsWith("Mean accuracy of 2 seeds: 85.0 %"));
 }
 
 TEST(ComparisonAnswer, SeesABackdoor) {
@@ -339,7 +341,7 @@ TEST(ComparisonAnswer, SeesABackdoor) {
       runs[index].result.summary.digest = std::to_string(index);
       runs[index].result.summary.attack->targeted_success_rate = index == 0 ? first : second;
     }
-    return answer_of(runs, {"a", "b"}).text;
+    return findings_of(runs, {"a", "b"}).answer().text;
   };
   EXPECT_THAT(answer(1, 0.1), HasSubstr("but success of the attack 100 % (`b`: 10.0 %)"));
   EXPECT_THAT(answer(0.95, 1), Not(HasSubstr("but")));
@@ -364,18 +366,18 @@ TEST(StressAnswer, NamesTheFastestNumberOfThreads) {
 
 TEST(StressAnswer, StatesWhetherTheInvariantsHeld) {
   StressReport report;
-  EXPECT_EQ(answer_of(report).text, "Nothing was checked.");
+  EXPECT_EQ(findings_of(report).answer().text, "Nothing was checked.");
   stress::StressCell& cell = report.cells.emplace_back();
   cell.messages = 1000;
   cell.messages_a_second = 2000;
   cell.outcomes = {{.invariant = {}, .checks = 5, .examples = {}}};
-  EXPECT_EQ(answer_of(report).text, "The engine passed: 1 invariant held for 1,000 messages.");
+  EXPECT_EQ(findings_of(report).answer().text, "The engine passed: 1 invariant held for 1,000 messages.");
   EXPECT_THAT(findings_of(report).texts({FindingRank::line}), testing::Contains(HasSubstr("messages/s 2,000")));
   cell.queues.emplace().dropped = 70;
-  EXPECT_THAT(answer_of(report).basis, HasSubstr("Full mailboxes dropped"));
+  EXPECT_THAT(findings_of(report).answer().basis, HasSubstr("Full mailboxes dropped"));
   cell.queues.reset();
   cell.outcomes.front().broken = 1;
-  EXPECT_EQ(answer_of(report).text, "The engine failed. These invariants were violated: no message lost.");
+  EXPECT_EQ(findings_of(report).answer().text, "The engine failed. These invariants were violated: no message lost.");
 }
 
 }  // namespace

@@ -69,18 +69,5 @@ TEST(FirstDifferentRound, IsTheFirstOfUnequalDigests) {
   EXPECT_EQ(first_different_round(ab, ab), std::nullopt);
 }
 
-TEST(LineDifferences, CountAndShowTheFirst) {
-  const ScratchFolder folder;
-  write_text(folder.path() / "a", "1\n2\n3\n");
-  write_text(folder.path() / "b", "1\nx\n3\n4\n");
-  const auto difference = line_differences(folder.path() / "a", folder.path() / "b");
-  ASSERT_TRUE(difference);
-  EXPECT_EQ(difference->lines, 2U);
-  EXPECT_EQ(difference->first, 2U);
-  EXPECT_EQ(difference->left, "2");
-  EXPECT_EQ(difference->right, "x");
-  EXPECT_FALSE(line_differences(folder.path() / "a", folder.path() / "a"));
-}
-
 }  // namespace
 }  // namespace stakemine::report::difference_test

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/report/answer.hpp"
-
+#include "report/answer/findings_of.hpp"
 #include "report/example_result.hpp"
 
 #include <limits>
@@ -45,7 +44,7 @@ TEST(PrivacyWords, ShowTheGuaranteeItsCostAndWhatLeaks) {
 TEST(PrivacyWords, SayWhatIsNotGuaranteed) {
   experiment::RunResult result = protected_result();
   result.summary.privacy->epsilon = std::numeric_limits<double>::infinity();
-  EXPECT_THAT(answer_of(result).basis, HasSubstr("No privacy is guaranteed, because there is no noise"));
+  EXPECT_THAT(findings_of(result).answer().basis, HasSubstr("No privacy is guaranteed, because there is no noise"));
 }
 
 TEST(PrivacyWords, CompareOnlyWhatIsAlike) {
@@ -57,7 +56,7 @@ TEST(PrivacyWords, CompareOnlyWhatIsAlike) {
   EXPECT_THAT(printed(result), HasSubstr("this run 96.0 % 3 300 ms 18 kB 0 none 98.0 % 9 900 ms 54 kB"));
   EXPECT_THAT(printed(result), HasSubstr("3 of 9; the privacy budget is spent"));
   other.train_loss = std::numeric_limits<double>::infinity();
-  EXPECT_THAT(answer_of(result).basis, HasSubstr("The run without protection fails"));
+  EXPECT_THAT(findings_of(result).answer().basis, HasSubstr("The run without protection fails"));
 }
 
 TEST(PrivacyWords, ShowOutagesBesideTheCosts) {

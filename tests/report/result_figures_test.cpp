@@ -61,7 +61,6 @@ TEST(ResultFigures, DescribeNothingTwiceAndNothingElse) {
 TEST(ResultFigures, AreFoundByPathsWithIndices) {
   EXPECT_EQ(pattern_of("/scores/classes/12/f1"), "scores/classes/*/f1");
   EXPECT_EQ(figure_of("/scores/classes/12/f1").better, Better::higher);
-  EXPECT_EQ(figure_of("rounds.csv/vain_s").unit, FigureUnit::seconds);
   EXPECT_EQ(figure_of("metrics/updated").unit, FigureUnit::count);
   EXPECT_EQ(find_figure("scores/classes/first/f1"), find_figure("scores/classes/0/f1"));
 }

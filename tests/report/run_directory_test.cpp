@@ -5,6 +5,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/report/output_file.hpp"
 
+#include "core/shell_command.hpp"
 #include "report/example_result.hpp"
 #include "report/scratch_folder.hpp"
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The answers for small networks that are really simulated, and whose truth is known by construction.
 #include "stakemine/experiment/simulate.hpp"
-#include "stakemine/report/answer.hpp"
 #include "stakemine/report/closing_summary.hpp"
 
+#include "report/answer/findings_of.hpp"
 #include "report/example_result.hpp"
 
 #include <string>

@@ -3,6 +3,8 @@
 
 #include "stakemine/config/json.hpp"
 
+#include "report/answer/findings_of.hpp"
+#include "report/answer/verdicts.hpp"
 #include "report/scratch_folder.hpp"
 
 #include <sstream>
@@ -83,7 +85,7 @@ TEST_F(SweepPage, StatesMissingAndFailedRuns) {
   const std::string text = config::to_json(*data(page(report)).find("story"));
   EXPECT_THAT(text, HasSubstr("interrupted: 3 of 6 runs were finished"));
   EXPECT_THAT(text, HasSubstr("1 run failed"));
-  EXPECT_THAT(sweep_table(report, 40), HasSubstr("–"));
+  EXPECT_THAT(first_table_text(findings_of(report)), HasSubstr("–"));
 }
 
 TEST_F(SweepPage, StaysSmallForAMillionCells) {

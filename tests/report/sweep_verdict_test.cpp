@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Judges sweeps whose runs have made-up values.
-#include "stakemine/report/answer.hpp"
 #include "stakemine/report/sweep_report.hpp"
 
+#include "report/answer/findings_of.hpp"
+#include "report/answer/verdicts.hpp"
 #include "report/scratch_folder.hpp"
 
 #include <fmt/core.h>
@@ -47,7 +48,7 @@ std::string judged(const Grid& grid) {
       records[index].key_figures = {{"attack/targeted_success_rate", grid.attack_success[trial.cell]}};
   }
   const SweepReport report = make_sweep_report(sweep, {grid.metric}, std::move(records));
-  return answer_of(report).text + "\n" + sweep_table(report, grid.values.size());
+  return findings_of(report).answer().text + "\n" + first_table_text(findings_of(report));
 }
 
 TEST(SweepVerdict, PairsTheSeedsAndChoosesAmongRulesButNotAmongNetworks) {

@@ -31,8 +31,6 @@ TEST(Wording, FormatsNumbers) {
   EXPECT_EQ(format_percent(0.99999), "over 99.9 %");
   EXPECT_EQ(format_percent(0), "0 %");
   EXPECT_EQ(format_percent(0.0001), "under 0.1 %");
-  EXPECT_EQ(format_points(-0.0104), "1.0 point");
-  EXPECT_EQ(format_points(0.123), "12.3 points");
   EXPECT_EQ(format_bytes(1), "1 byte");
   EXPECT_EQ(format_bytes(999'499), "999 kB");
   EXPECT_EQ(format_bytes(999'500), "1 MB");
@@ -54,18 +52,13 @@ TEST(Wording, RoundsDurationsUpToTheNextUnit) {
   EXPECT_EQ(format_duration(3 * 86400 + 4 * 3600), "3 d 4 h");
 }
 
-TEST(Tell, StatesTheSizeAndTheAnswer) {
-  EXPECT_THAT(describe(example_result()),
-              ElementsAre(HasSubstr("Accuracy 96.0 %"), testing::ContainsRegex("^4 miners.*rounds 3; 300 ms")));
-}
-
 TEST(ClosingSummary, StatesTheHarmOfAnAttack) {
   auto result = example_result();
   result.summary.attack->accuracy_damage = 0.3;
   EXPECT_THAT(printed(result, Verbosity::verbose), HasSubstr("accuracy lost to the attack 30.0"));
 }
 
-TEST(Tell, StatesInterruptionsAndIgnoredUpdates) {
+TEST(ClosingSummary, StatesInterruptionsAndIgnoredUpdates) {
   auto result = example_result();
   result.summary.interrupted = true;
   result.summary.rounds_configured = 60;
@@ -73,29 +66,10 @@ TEST(Tell, StatesInterruptionsAndIgnoredUpdates) {
   protocol::MetricRow with_ignored_update;
   with_ignored_update.set(protocol::MetricId{"rejected"}, 1);
   result.totals.add(with_ignored_update);
-  std::string story;
-  for (const std::string& sentence : describe(result)) story += sentence + ' ';
+  const std::string story = printed(result, Verbosity::verbose);
   EXPECT_THAT(story, HasSubstr("3 of 60, then interrupted"));
   EXPECT_THAT(story, HasSubstr("in 2 of 3 rounds, the model did not change"));
   EXPECT_THAT(story, HasSubstr("1 of the updates had numbers that are not finite"));
-}
-
-TEST(Tell, ReportsNoCostForAnAttackThatHelped) {
-  auto attack = *example_result().summary.attack;
-  attack.accuracy_damage = -0.02;
-  EXPECT_EQ(attack_cost(attack), "cost no accuracy: the model is 2.0 points better than without it");
-  attack.accuracy_damage = 0.0;
-  EXPECT_EQ(attack_cost(attack), "cost the network no accuracy");
-  attack.accuracy_damage.reset();
-  EXPECT_EQ(attack_cost(attack), "raised the training loss by 0.03");
-  attack.loss_damage.reset();
-  EXPECT_EQ(attack_cost(attack), "");
-}
-
-TEST(Wording, NamesTheGroupThatIsPaidWorst) {
-  experiment::MoneyReport money;
-  money.groups = {{"unpaid", 0.25, 0}, {"a", 0.25, 0.5}, {"b", 0.25, 0.3}, {"c", 0.25, 0.2}};
-  EXPECT_THAT(pay_for_work(money), testing::MatchesRegex("a got [^;]*; b got [^;]*; unpaid got 0 % [^;]*"));
 }
 
 TEST(ClosingSummary, BeginsWithTheKeyFigures) {

@@ -165,7 +165,7 @@ PLANTED = FEW_PLANTED | {
     | protocol(deadline=99, verification="majority"),
     "although they were correct": PLAIN
     | miners(4, behavior="free_rider")
-    | protocol(replication={"copies": 6, "take": "majority"}),
+    | protocol(verification={"type": "majority", "copies": 6}),
     "formed a quorum alone": PLAIN
     | {"rounds": 9}
     | miners(1, stake=9)

@@ -95,13 +95,6 @@ TEST(ShareInterval, AgreesWithPublishedFigures) {
   EXPECT_NEAR(share_interval(0.5, 100).high, 0.5962, 5e-5);
 }
 
-TEST(ShareDifferenceInterval, AgreesWithAManualCalculation) {
-  // 7 and 3 of 10 count as 8 and 4 of 12: 1/3 ± 1.96 · √(2 · (2/9) / 12).
-  const Interval interval = share_difference_interval(0.7, 10, 0.3, 10);
-  EXPECT_NEAR(interval.low, 1.0 / 3 - 0.37719, 1e-4);
-  EXPECT_NEAR(interval.high, 1.0 / 3 + 0.37719, 1e-4);
-}
-
 TEST(StudentInterval, StaysPositiveForAPositiveQuantity) {
   const std::vector<double> skewed{1, 2, 60};  // The plain interval is 21 ± 83.9.
   constexpr double kNoLimit = 1e300;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Networks whose bottleneck is known from their description, with the durations of their rounds worked out by hand.
 #include "stakemine/experiment/simulate.hpp"
-#include "stakemine/study/scale.hpp"
+#include "stakemine/study/limit_search.hpp"
 
 #include <fmt/core.h>
 #include <gmock/gmock.h>
@@ -17,7 +17,7 @@ struct Parts {
   std::string hub = "10 Gbit/s", link = "1 Gbit/s", latency = "1 ms", more = "";
 };
 
-std::vector<Gain> gains_of(const Parts& parts) {
+std::vector<LimitGain> gains_of(const Parts& parts) {
   const std::string text = fmt::format(
       R"({{"seed": 1, "rounds": 2, "miners": {}, "allocation": "largest_remainder",
           "task": {{"type": "synthetic", "shards_per_miner": 1, "shard_work": "1 Gflop", "shard_size": "1 MB", "result_size": "1 MB"}},
@@ -40,11 +40,11 @@ std::vector<Gain> gains_of(const Parts& parts) {
 constexpr double kMessages_s = 2 * 0.009;  // assignment and update
 
 void expect_bottleneck(const Parts& parts, Limit limit, double factor) {
-  const std::vector<Gain> gains = gains_of(parts);
+  const std::vector<LimitGain> gains = gains_of(parts);
   ASSERT_FALSE(gains.empty());
-  EXPECT_EQ(gains.front().limit, limit) << name_of(gains.front().limit);
-  EXPECT_NEAR(gains.front().factor, factor, 0.001 * factor);
-  for (std::size_t i = 1; i < gains.size(); ++i) EXPECT_LT(gains[i].factor, 1.2) << name_of(gains[i].limit);
+  EXPECT_EQ(gains.front().limit, name_of(limit));
+  EXPECT_NEAR(gains.front().factor.value, factor, 0.001 * factor);
+  for (std::size_t i = 1; i < gains.size(); ++i) EXPECT_LT(gains[i].factor.value, 1.2) << gains[i].limit;
 }
 
 TEST(Bottleneck, IsTheHub) {
@@ -89,8 +89,8 @@ TEST(Bottleneck, IsTheSerialCoordinator) {
 }
 
 TEST(Bottleneck, DoesNotExistIfMinersComputeNearlyAllTheTime) {
-  for (const Gain& gain : gains_of({.miners = R"([{"count": 10, "speed": "100 Mflop/s"}])"}))
-    EXPECT_NEAR(gain.factor, 1, 0.01) << name_of(gain.limit);
+  for (const LimitGain& gain : gains_of({.miners = R"([{"count": 10, "speed": "100 Mflop/s"}])"}))
+    EXPECT_NEAR(gain.factor.value, 1, 0.01) << gain.limit;
 }
 
 TEST(Limits, OfEveryNetworkModelCanBeLifted) {

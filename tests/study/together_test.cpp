@@ -125,7 +125,7 @@ TEST(OneQueue, GivesASearchTheSameRunsDespitePausesAndStops) {
   for (int runs_left : {3, 15, 10'000}) {
     std::stop_source stop;
     options.stop = stop.get_token();
-    const auto count_down = [&](double, std::uint64_t) {
+    const auto count_down = [&](const SearchProgress&, std::uint64_t) {
       if (--runs_left == 0) stop.request_stop();
     };
     with_one_queue(

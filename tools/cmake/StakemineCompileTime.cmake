@@ -57,7 +57,8 @@ stakemine_compile_group(NAME working
   HEADERS ${usual_headers})
 
 set(headers_of_runs ${usual_headers} <fstream> <sstream> <fmt/format.h> <stakemine/experiment/simulate.hpp>
-  <stakemine/game/report.hpp> <stakemine/report/answer.hpp>)
+  <stakemine/game/report.hpp> <stakemine/report/closing_summary.hpp> <stakemine/report/scale_report.hpp>
+  <stakemine/report/stored_run.hpp> <stakemine/report/stress_report.hpp> <stakemine/report/sweep_report.hpp>)
 
 # Under a sanitizer, the tests are short, and compiling takes most of the time.
 set(if_sanitized "")

@@ -23,16 +23,6 @@ list(SORT packages)
 list(TRANSFORM packages REPLACE "(.+)" "find_dependency(\\1)")
 list(JOIN packages "\n" STAKEMINE_FIND_DEPENDENCIES)
 
-# In 0.1.0, studies were a part of `experiment`, and workloads a part of `protocol`. Other projects get them with these
-# targets, and the headers of that release. The modules of this project get neither, so its layers stay checked.
-if(PROJECT_IS_TOP_LEVEL)
-  target_link_libraries(stakemine_experiment INTERFACE $<INSTALL_INTERFACE:stakemine::study>)
-  target_link_libraries(stakemine_protocol INTERFACE $<INSTALL_INTERFACE:stakemine::tasks>)
-else()
-  target_link_libraries(stakemine_experiment INTERFACE stakemine::study)
-  target_link_libraries(stakemine_protocol INTERFACE stakemine::tasks)
-  target_include_directories(stakemine_options INTERFACE $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include/compat>)
-endif()
 if(NOT STAKEMINE_INSTALL)
   return()
 endif()
@@ -43,7 +33,7 @@ write_basic_package_version_file(${PROJECT_BINARY_DIR}/stakemineConfigVersion.cm
 install(FILES ${PROJECT_BINARY_DIR}/stakemineConfig.cmake ${PROJECT_BINARY_DIR}/stakemineConfigVersion.cmake
   DESTINATION ${package_dir} COMPONENT development)
 install(EXPORT stakemine-targets NAMESPACE stakemine:: DESTINATION ${package_dir} COMPONENT development)
-install(DIRECTORY include/stakemine include/compat/stakemine DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT development
+install(DIRECTORY include/stakemine DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT development
   FILES_MATCHING PATTERN "*.hpp")
 
 # pbc3.csv, which tools/get-pbc3 fetches, has another licence.

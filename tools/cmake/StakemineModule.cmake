@@ -20,7 +20,7 @@ function(stakemine_module)
   if(arg_SETUP_SOURCES)
     add_library(${target}_setup OBJECT ${arg_SETUP_SOURCES})
     target_include_directories(${target}_setup PRIVATE ${PROJECT_SOURCE_DIR}/include ${PROJECT_SOURCE_DIR}/src)
-    # These objects need only the settings of `core`. In a subproject, the other modules link each other in a cycle.
+    # These objects need only the settings of `core`.
     target_link_libraries(${target}_setup PRIVATE stakemine::core ${arg_LIBRARIES} ${arg_PRIVATE_LIBRARIES})
     target_sources(${target} PRIVATE $<TARGET_OBJECTS:${target}_setup>)
   endif()

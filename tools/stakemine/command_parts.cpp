@@ -9,6 +9,7 @@
 #include "stakemine/report/manifest.hpp"
 #include "stakemine/terminal.hpp"
 
+#include "core/shell_command.hpp"
 #include "engine/thread_limits.hpp"
 #include "report/text/table.hpp"
 
@@ -209,7 +210,7 @@ int end_study(const report::StudyJobResult& result, const std::string& if_interr
 }
 
 std::string resume_options(const std::filesystem::path& directory) {
-  return report::shell_command({"--resume", "--out", directory.string()});
+  return shell_command({"--resume", "--out", directory.string()});
 }
 
 std::string resume_hint(const std::filesystem::path& directory) {

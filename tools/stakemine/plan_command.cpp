@@ -9,6 +9,7 @@
 #include "stakemine/report/sizing_job.hpp"
 #include "stakemine/terminal.hpp"
 
+#include "core/shell_command.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/job/own_figures.hpp"
 #include "report/job/work_metric_names.hpp"
@@ -53,7 +54,7 @@ void print_files_of_plan(const report::StudyJobResult& done) {
   const std::string config = report::short_path_of(done.directory / "meets" / "config.json");
   std::string lines = '\n' + report::path_line("table", (done.directory / "plan.csv").string());
   if (std::error_code ignored; done.is_complete && std::filesystem::exists(config, ignored))
-    lines += report::path_line("answer", report::shell_command({report::program_name(), "run", config}));
+    lines += report::path_line("answer", shell_command({report::program_name(), "run", config}));
   std::fputs(lines.c_str(), stderr);
   print_report_line(done.directory);
 }

@@ -9,6 +9,7 @@
 #include "stakemine/study/sweep.hpp"
 #include "stakemine/terminal.hpp"
 
+#include "core/shell_command.hpp"
 #include "report/answer/assumed_work.hpp"
 #include "report/store/program_name.hpp"
 
@@ -25,7 +26,7 @@ namespace {
 std::string option_for_costs(const std::filesystem::path& costs, const std::filesystem::path& config) {
   const std::filesystem::path path =
       std::filesystem::proximate(std::filesystem::absolute(costs), std::filesystem::absolute(config).parent_path());
-  return report::shell_command({"--set", "/task/costs=" + (costs.is_absolute() ? costs : path).string()});
+  return shell_command({"--set", "/task/costs=" + (costs.is_absolute() ? costs : path).string()});
 }
 
 void print_profile_advice(const std::string& file, const experiment::ExperimentConfig& config,
@@ -34,7 +35,7 @@ void print_profile_advice(const std::string& file, const experiment::ExperimentC
   std::vector<std::string> words{report::program_name(), "profile", file, "--out", "costs.json"};
   if (const auto& options = tasks::own_work_of(config.task)->options)
     words.insert(words.end(), {"--set", "/task/options=" + config::to_json(options->values)});
-  print_note("To measure the assumed time of your work: " + report::shell_command(words));
+  print_note("To measure the assumed time of your work: " + shell_command(words));
   print_note(afterwards);
 }
 
@@ -109,7 +110,7 @@ void advise_profile(const std::string& file, const std::vector<std::string>& set
                        varies_work_options(sweep)
                            ? "These costs hold only for these options, which an axis changes. Measure each value into "
                              "its own file, and give that axis the files as linked values of /task/costs."
-                           : "Then add: " + report::shell_command({"--set", "/set/~1task~1costs=" + costs}));
+                           : "Then add: " + shell_command({"--set", "/set/~1task~1costs=" + costs}));
 }
 
 }  // namespace stakemine::tools

@@ -18,6 +18,7 @@
 #include "stakemine/terminal.hpp"
 
 #include "core/platform/single_heap.hpp"
+#include "core/shell_command.hpp"
 #include "engine/parallel_meter.hpp"
 #include "experiment/summary/warning_kinds.hpp"
 #include "report/answer/run_topics.hpp"
@@ -117,7 +118,7 @@ void advise_scale(const experiment::ExperimentConfig& config, const report::RunJ
       config.runtime.clock == experiment::Clock::wall || std::ranges::any_of(config.miners, has_sybils))
     return;
   const std::string file = (done.directory / "config.json").string(), nodes = std::to_string(config.miner_count());
-  print_result("  remedies     " + report::shell_command({report::program_name(), "scale", file, "--nodes", nodes}) + '\n');
+  print_result("  remedies     " + shell_command({report::program_name(), "scale", file, "--nodes", nodes}) + '\n');
 }
 
 // \param cost null for a single rank.

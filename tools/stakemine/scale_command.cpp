@@ -5,6 +5,7 @@
 #include "stakemine/report/manifest.hpp"
 #include "stakemine/report/scale_job.hpp"
 
+#include "core/shell_command.hpp"
 #include "report/text/scale_terminal.hpp"
 #include "report/text/table.hpp"
 
@@ -22,7 +23,7 @@ std::string resume_text(const ScaleArguments& arguments, const std::filesystem::
     const bool names_folder = word == "--out" || word.starts_with("--out=") || (place > 0 && given[place - 1] == "--out");
     if (!names_folder && word != "--force" && word != "--resume") words.push_back(word);
   }
-  return report::path_line("resume", report::shell_command(words) + " " + resume_options(folder)) + resume_hint(folder);
+  return report::path_line("resume", shell_command(words) + " " + resume_options(folder)) + resume_hint(folder);
 }
 
 }  // namespace

@@ -7,6 +7,8 @@
 #include "stakemine/report/wording.hpp"
 #include "stakemine/stress/explore.hpp"
 
+#include "core/shell_command.hpp"
+
 #include <cstdio>
 #include <stop_token>
 
@@ -77,7 +79,7 @@ void print_failure(const StressArguments& arguments, const stress::ExploredFailu
   if (arguments.seed) add("--seed", *arguments.seed);
   if (!arguments.threads.empty()) add("--threads", arguments.threads);
   if (arguments.depth) add("--depth", *arguments.depth);
-  fmt::print("To repeat it: {}\n\n", report::shell_command(again));
+  fmt::print("To repeat it: {}\n\n", shell_command(again));
   const std::size_t left_out = failure.trace.size() - std::min(failure.trace.size(), kStepsShown);
   if (left_out > 0) fmt::print("({} before these are not shown)\n", report::plural(left_out, "step"));
   for (std::size_t i = left_out; i < failure.trace.size(); ++i) fmt::print("{}\n", failure.trace[i]);

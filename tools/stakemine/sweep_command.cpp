@@ -6,6 +6,7 @@
 #include "stakemine/report/sweep_job.hpp"
 #include "stakemine/terminal.hpp"
 
+#include "core/shell_command.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/store/program_name.hpp"
 #include "report/text/result_text.hpp"
@@ -28,7 +29,7 @@ int sweep_command(const SweepArguments& arguments) {
   if (how.part) {
     if (done.is_complete && !arguments.study.quiet)
       fmt::print(stderr, "Part {} of {} is finished. When all are, join them: {}\n", how.part->number, how.part->of,
-                 report::shell_command({report::program_name(), "report", arguments.study.out}));
+                 shell_command({report::program_name(), "report", arguments.study.out}));
     return end_study(done, "Interrupted. The finished runs are saved; to continue, repeat the command\n");
   }
   if (!arguments.study.quiet) {

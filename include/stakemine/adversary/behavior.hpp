@@ -143,7 +143,6 @@ class Behavior {
   /// Whether the sent update depends only on the view. Then all miners with this behaviour send the same update, and it
   /// can be computed once for all. Does not apply if the view is empty().
   [[nodiscard]] virtual bool all_send_the_same() const { return knowledge() != Knowledge::own_update; }
-  [[deprecated("use all_send_the_same")]] bool sends_alike() const { return all_send_the_same(); }
   /// For a miners' behaviour that remembers earlier rounds in mutable members: saves or restores them. Each run makes
   /// its own behaviours, and calls forge() on one thread.
   virtual void serialize_memory(Archive& /*archive*/) const {}
@@ -152,23 +151,9 @@ class Behavior {
   /// colluders. May be empty if knowledge() is own_update or if the round has no honest updates. \param[in,out]
   /// update [d], like the view's updates: the miner's own update (zeros if it has none), then the update that it sends.
   void forge(const HonestView& honest, Sender& sender, std::span<double> update) const;
-  [[deprecated("pass a Sender")]] void forge(const HonestView& honest, KeyedRandom& random,
-                                             std::span<double> update) const {
-    Sender sender{.random = random};
-    forge(honest, sender, update);
-    random = sender.random;
-  }
 
  private:
   virtual void do_forge(const HonestView& honest, Sender& sender, std::span<double> update) const = 0;
 };
-
-// These are the names of 0.1.0.
-using Sight [[deprecated("use VisibleUpdates")]] = VisibleUpdates;
-using DataSight [[deprecated("use VisibleData")]] = VisibleData;
-using RuleInForce [[deprecated("use RuleFunction")]] = RuleFunction;
-[[deprecated("use describe_knowledge")]] inline std::string_view words_for(Knowledge knowledge) {
-  return describe_knowledge(knowledge);
-}
 
 }  // namespace stakemine::adversary

@@ -31,7 +31,6 @@ struct HostileWeight {
 enum class Diagnostics {
   nothing,
   used_shares,  ///< Aggregate::used_shares; coordinate-wise rules need another pass over all numbers for it
-  kept [[deprecated("use used_shares")]] = used_shares,
 };
 
 /// Input of a rule.
@@ -99,8 +98,6 @@ class Aggregator {
   /// Whether its result depends on earlier rounds, through its Memory. A run keeps that in any case. If true, each
   /// node of a tree or of gossip numbers its senders from 0, and the estimate of memory allows for rows of each sender.
   [[nodiscard]] virtual bool has_memory() const { return false; }
-  /// Whether it compares the updates with one that the coordinator trusts.
-  [[nodiscard]] virtual bool needs_trusted_data() const { return false; }
   /// Whether it does its job on a single update, because it does not compare the updates of a round with each other.
   [[nodiscard]] virtual bool works_on_one_update() const { return false; }
 
@@ -138,8 +135,5 @@ class Aggregator {
   /// \param[out] out the function sets either `result` ([d], initially zero) or `refusal`.
   virtual void do_aggregate(const Checked& updates, Memory& memory, Aggregate& out) const = 0;
 };
-
-// These are the names of 0.1.0.
-using Tell [[deprecated("use Diagnostics")]] = Diagnostics;
 
 }  // namespace stakemine::aggregation

@@ -48,7 +48,4 @@ struct AggregationConfig {
   [[nodiscard]] std::unique_ptr<Aggregator> make() const;
 };
 
-// These are the names of 0.1.0.
-using Weighting [[deprecated("use WeightSource")]] = WeightSource;
-
 }  // namespace stakemine::aggregation

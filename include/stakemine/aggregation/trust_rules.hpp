@@ -20,7 +20,6 @@ class TrustBootstrapped final : public Aggregator {
     static const config::ObjectDescription& description();
   };
   explicit TrustBootstrapped(const Options& options) : options_(options) {}
-  [[nodiscard]] bool needs_trusted_data() const override { return true; }
   [[nodiscard]] bool works_on_one_update() const override { return true; }
 
  private:

@@ -270,10 +270,4 @@ class Description final : public ObjectDescription {
   }
 };
 
-// These are the names of 0.1.0.
-using Complain [[deprecated("use ReportError")]] = ReportError;
-[[deprecated("use half_open_range")]] inline Range from_to_below(double minimum, double maximum) {
-  return half_open_range(minimum, maximum);
-}
-
 }  // namespace stakemine::config

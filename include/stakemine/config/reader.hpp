@@ -39,23 +39,12 @@ struct Range {
 /// minimum ≤ x < maximum.
 [[nodiscard]] Range half_open_range(double minimum, double maximum);
 
-/// The name of a field in an earlier release. The reader accepts it; the reference and the resolved config omit it.
-struct OldName {
-  std::string_view key = {};
-  /// Texts that the field had under this key, each with today's text.
-  std::span<const std::pair<std::string_view, std::string_view>> values = {};
-};
-
 /// Properties of a field besides its name, type and text.
 struct FieldOptions {
   Dimension dimension = Dimension::none;
   Range range = {};
   bool required = false;
   bool null_is_absent = false;  ///< whether an optional field may be written as null
-  OldName old_name = {};
-  /// Whether the field exists only for configs of an earlier release. The reference does not show it, and the resolved
-  /// config has it only if it differs from its default.
-  bool is_deprecated = false;
   Relief relief = {};
   bool may_follow_stake = false;  ///< whether a quantity may have the distribution "by_stake"
   /// Whether the value in this struct was not given, but follows from other keys. The resolved config then omits it.

@@ -73,7 +73,6 @@ class ConsensusRule {
   [[nodiscard]] virtual std::optional<RatingOptions> ratings() const = 0;
   /// How validators vote on aggregates; nullopt: they don't.
   [[nodiscard]] virtual std::optional<QuorumOptions> vote_options() const = 0;
-  [[deprecated("use vote_options")]] std::optional<QuorumOptions> quorum() const { return vote_options(); }
 };
 
 /// Votes on the digest of each round's aggregate, which two thirds of the stake must commit (quorum.hpp).
@@ -115,9 +114,5 @@ class YumaRule final : public ConsensusRule {
  private:
   Options options_;
 };
-
-// These are the names of 0.1.0.
-using RatingTerms [[deprecated("use RatingOptions")]] = RatingOptions;
-using QuorumTerms [[deprecated("use QuorumOptions")]] = QuorumOptions;
 
 }  // namespace stakemine::consensus

@@ -156,7 +156,4 @@ class RandomRater final : public Rater {
   void do_rate(const RaterView& view, KeyedRandom& random, std::span<double> ratings) const override;
 };
 
-// These are the names of 0.1.0.
-using VotingConduct [[deprecated("use VotingBehavior")]] = VotingBehavior;
-
 }  // namespace stakemine::consensus

@@ -62,8 +62,6 @@ class OwnedFolder {
 
   [[nodiscard]] bool is_held() const { return mark_.is_open(); }
   [[nodiscard]] const std::filesystem::path& path() const { return path_; }
-  /// Must be called after the folder was renamed.
-  void set_path(const std::filesystem::path& path) { path_ = path; }
 
   /// Removes the files whose names `is_ours` accepts, but no folders. \return whether only the mark is left.
   bool remove_files(const std::function<bool(std::string_view name)>& is_ours) const;

@@ -86,9 +86,6 @@ class Context {
     own();
     other();
   }
-
-  // This is the name of 0.1.0.
-  [[deprecated("use scatter")]] void ask(const ScatterRequest& request) { scatter(request); }
 };
 
 /// Code and state of a contiguous range of actors. The runtime may call one group from several threads at once, but
@@ -99,7 +96,7 @@ class ActorGroup {
   virtual ~ActorGroup() = default;
 
   /// What the group guarantees about its messages. Constant during a run.
-  [[nodiscard]] virtual Guarantee guarantee() const { return conduct(); }
+  [[nodiscard]] virtual Guarantee guarantee() const { return Guarantee::none; }
   /// Smallest number of actors, at one message each, whose work is worth handing to another thread. Handing work to a
   /// logical process costs as much as handling a dozen messages. Results do not depend on this value.
   [[nodiscard]] virtual std::uint32_t grain() const { return 1; }
@@ -111,17 +108,12 @@ class ActorGroup {
   /// Optional and only for speed, in groups that are Guarantee::responds_only: handles a slice of a scatter request in
   /// one call. It must have the same effect as receive() for each message that arrives, and may do nothing but respond.
   /// Returning false means that nothing was done and that the messages must be delivered one by one.
-  [[nodiscard]] virtual bool receive_requests(RequestSlice& slice) { return receive_questions(slice); }
+  [[nodiscard]] virtual bool receive_requests(RequestSlice&) { return false; }
   /// Called for the actor (context.self()) whose scatter request has ended. A response that arrives after the deadline
   /// goes to receive() like any other message.
-  virtual void on_gathered(const Responses& responses, Context& context) { answered(responses, context); }
+  virtual void on_gathered(const Responses& responses, Context& context);
   /// Optional and only for speed: receive() will get this message later. It must have no effect but on the caches.
   virtual void prefetch_for(const Message&) const noexcept {}
-
-  // Deprecated: groups for 0.1.0 override these instead of guarantee(), receive_requests() and on_gathered().
-  [[nodiscard]] virtual Guarantee conduct() const { return Guarantee::none; }
-  [[nodiscard]] virtual bool receive_questions(RequestSlice&) { return false; }
-  virtual void answered(const Responses& responses, Context& context);
 };
 
 }  // namespace stakemine::engine

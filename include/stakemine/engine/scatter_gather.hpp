@@ -29,8 +29,6 @@ enum class LateResponses {
   /// coordinator's thread and has no timer pending, nothing else is in transit, and all targets are
   /// Guarantee::responds_only. Wall-clock runtime: treated as `delivered`.
   cancelled,
-  received [[deprecated("use delivered")]] = delivered,
-  given_up [[deprecated("use cancelled")]] = cancelled,
 };
 
 /// Which messages of a scatter request travel over the network. The others arrive as they depart, because their
@@ -60,10 +58,7 @@ class WaitCondition {
 /// with kind `response_kind` and the same body. Only the first response counts; later ones go to receive().
 struct ScatterRequest {
   std::uint32_t kind = 0;
-  union {
-    std::uint32_t response_kind = 0;
-    std::uint32_t answer_kind;  ///< deprecated: its name in 0.1.0
-  };
+  std::uint32_t response_kind = 0;
   std::uint64_t tag = 0;                 ///< must differ from the sender's recent requests, to identify late responses
   std::span<const ActorId> targets;      ///< at least one, strictly ascending, without the sender
   std::span<const std::uint64_t> bytes;  ///< size on the wire of each message, [targets]
@@ -138,13 +133,6 @@ class RequestSlice {
   [[nodiscard]] std::uint64_t response_count() const noexcept { return response_count_; }
   [[nodiscard]] std::uint64_t total_bytes() const noexcept { return total_bytes_; }
 
-  // These are the names of 0.1.0.
-  [[deprecated("use respond")]] void answer(std::uint64_t index, std::uint64_t bytes,
-                                            Duration after = Duration{0}) noexcept {
-    respond(index, bytes, after);
-  }
-  [[deprecated("use response_count")]] std::uint64_t answered() const noexcept { return response_count(); }
-
  private:
   Columns columns_;
   std::uint64_t first_, last_;
@@ -157,8 +145,6 @@ enum class Guarantee {
   /// Its actors send nothing but responses to scatter requests, at most one to each, and never stop the run (asserted).
   /// They may set timers and respond later.
   responds_only,
-  free [[deprecated("use none")]] = none,
-  answers_only [[deprecated("use responds_only")]] = responds_only,
 };
 
 }  // namespace stakemine::engine

@@ -22,8 +22,6 @@ struct Batch {
   enum class Way {
     to_nodes,
     to_hub,
-    outward [[deprecated("use to_nodes")]] = to_nodes,
-    homeward [[deprecated("use to_hub")]] = to_hub,
   };
 
   Way way = Way::to_nodes;         ///< from `hub` to the nodes, or from the nodes to `hub`

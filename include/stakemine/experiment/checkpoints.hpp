@@ -96,13 +96,6 @@ class Checkpoints {
   /// Calls remove() for a run that will not be resumed.
   static void remove_from(const std::filesystem::path& folder);
 
-  // These are the names of 0.1.0.
-  using Say [[deprecated("use Warn")]] = Warn;
-  [[deprecated("use exist_in")]] static bool are_in(const std::filesystem::path& folder) { return exist_in(folder); }
-  [[deprecated("use load_latest")]] std::optional<Checkpoint> take_up(std::string_view run) { return load_latest(run); }
-  [[deprecated("use lock")]] void hold() { lock(); }
-  [[deprecated("use write")]] void keep(std::string_view run, const Checkpoint& checkpoint) { write(run, checkpoint); }
-
  private:
   [[nodiscard]] std::filesystem::path file(std::string_view run, int slot) const;
   /// The state of a checkpoint: its size, and a function that passes it to a sink.

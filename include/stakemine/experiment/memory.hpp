@@ -17,7 +17,4 @@ void refuse_if_too_large(const ExperimentConfig& config, const tasks::Task& task
 /// The same for one of these ranks. Those of a machine share its free memory.
 void refuse_if_too_large_for(const Ranks& ranks, const ExperimentConfig& config, const tasks::Task& task);
 
-// These are the names of 0.1.0.
-using stakemine::free_memory_bytes;
-
 }  // namespace stakemine::experiment

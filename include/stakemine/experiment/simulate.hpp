@@ -37,7 +37,6 @@ struct SimulateOptions {
   /// Observe the rounds of the main run, not of baselines.
   std::vector<protocol::RoundObserver*> observers = {};
   protocol::WorkObservers work_observers = {};  ///< observe when miners work; main run only, virtual clock only
-  protocol::RoundObserver* observer = nullptr;  ///< deprecated: one more of `observers`
   Checkpoints* checkpoints = nullptr;           ///< loads and saves checkpoints; virtual clock only
   RoundSpool* spool = nullptr;                  ///< stores all rounds of the main run on disk
   std::vector<Round> wanted_rounds = {};        ///< ascending; the result always contains them

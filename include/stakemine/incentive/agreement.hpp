@@ -25,10 +25,4 @@ class RankCorrelation {
   std::vector<double> centered_;
 };
 
-// These are the names of 0.1.0.
-[[deprecated("use RankCorrelation")]] inline double rank_correlation(std::span<const double> x,
-                                                                     std::span<const double> y) {
-  return RankCorrelation(x).with(y);
-}
-
 }  // namespace stakemine::incentive

@@ -59,11 +59,9 @@ class DelegationPool {
   /// Adds withdrawn stake that has become free to what the pool owes a delegator. O(1).
   void credit(std::uint32_t delegator, std::uint64_t amount);
 
-  /// Pays what the pool owes a delegator, in whole units. O(1).
-  std::uint64_t pay_out(std::uint32_t delegator);
-  /// The amount that pay_out() would pay.
+  /// What the pool owes a delegator, in whole units.
   [[nodiscard]] std::uint64_t owed(std::uint32_t delegator) const;
-  /// Total earnings of a delegator since the pool was opened, in whole units, paid out or not.
+  /// Total earnings of a delegator since the pool was opened, in whole units.
   [[nodiscard]] std::uint64_t earned(std::uint32_t delegator) const;
 
   /// ⌊shares · total stake / all shares⌋.
@@ -72,7 +70,7 @@ class DelegationPool {
   [[nodiscard]] std::uint64_t total_shares() const { return shares_; }
   [[nodiscard]] std::size_t size() const { return delegators_.size(); }
   /// The money that the pool holds for its delegators: rewards without commission (only with Yield::owed) and freed
-  /// stake, minus payouts.
+  /// stake.
   [[nodiscard]] std::uint64_t balance() const { return balance_; }
 
   /// Recomputes all sums and asserts that earned + carried equals the shared rewards, and that the pool holds exactly

@@ -42,7 +42,4 @@ struct SampledShapley {
 [[nodiscard]] SampledShapley sampled_shapley(std::size_t players, const CoalitionValue& worth,
                                              const SampledShapleyOptions& options, const SamplingKey& key);
 
-// These are the names of 0.1.0.
-using Worth [[deprecated("use CoalitionValue")]] = CoalitionValue;
-
 }  // namespace stakemine::incentive

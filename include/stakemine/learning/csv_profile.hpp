@@ -45,18 +45,12 @@ struct CsvProfile {
   std::vector<std::uint64_t> rows_of_files{};
 };
 
-/// Reads the whole file once. A column holds numbers or dates if nearly all of its fields are some, or at least half if
+/// Reads each file once. A column holds numbers or dates if nearly all of its fields are some, or at least half if
 /// many of them differ; its other texts then count as missing values, as do texts such as "NA". \throws UserError with
 /// all records that have too many or too few fields, and for other violations of RFC 4180.
-[[nodiscard]] CsvProfile profile_csv(const std::string& file);
-[[nodiscard]] CsvProfile profile_csv(const std::string& file, const config::TextRequest& request);
-/// The same for the rows of several files, whose columns are matched by name. The columns of the first file come first,
+///
+/// The columns of several files are matched by name. The columns of the first file come first,
 /// and `format` has its separator. \throws UserError also if a file has no rows.
 [[nodiscard]] CsvProfile profile_csv_files(std::span<const std::string> files, const config::TextRequest& request);
-
-/// The number of different values of a column, over the rows in which both columns have a value: that many miners hold
-/// the rows. Reads the file again.
-[[nodiscard]] std::uint64_t count_holders(const std::string& file, const FieldFormat& format, const std::string& column,
-                                          const std::string& label);
 
 }  // namespace stakemine::learning

@@ -78,7 +78,6 @@ class DataSource {
 
   /// Whether the source has this kind of target.
   [[nodiscard]] virtual bool has_target(Target target) const { return target == Target::classes; }
-  [[deprecated("use has_target")]] bool gives(Target target) const { return has_target(target); }
 
   /// The storage that the config demands; nullopt: none, the source decides.
   [[nodiscard]] virtual std::optional<Storage> storage() const { return std::nullopt; }

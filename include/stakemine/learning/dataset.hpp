@@ -130,9 +130,4 @@ struct FeatureScale {
 void standardize(Dataset& data, const BlockRunner& runner = {},
                  std::span<const std::optional<FeatureScale>> fixed = {});
 
-// These are the names of 0.1.0.
-[[deprecated("use apply_split")]] inline void arrange(Dataset& data, const Split& split) {
-  apply_split(data, split);
-}
-
 }  // namespace stakemine::learning

@@ -36,7 +36,7 @@ config::Description<T>&& describe_local_descent(config::Description<T>&& descrip
                                                     {.range = config::at_least(1)})
       .template field<double>("learning_rate", &T::learning_rate, "Learning rate of the miners' gradient steps.",
                               {.range = config::above(0)})
-      .template field<config::Choice<Schedule>>("schedule", &T::schedule,
+      .template field<config::Choice<config::Schedule>>("schedule", &T::schedule,
                                                 "Factor of the miners' learning rate in each round.")
       .template field<ClientCount>(
           "clients_per_round", &T::clients_per_round,

@@ -2,7 +2,7 @@
 /// Member of the family Training.
 #pragma once
 
-#include "stakemine/learning/schedule.hpp"
+#include "stakemine/config/schedule.hpp"
 #include "stakemine/learning/training.hpp"
 
 #include <cstdint>
@@ -30,7 +30,7 @@ class DistributedGradient final : public Training {
  public:
   struct Options {
     double learning_rate = 0.1;
-    config::Choice<Schedule> schedule = Schedule::family().choose("constant");
+    config::Choice<config::Schedule> schedule = config::Schedule::family().choose("constant");
     std::optional<std::uint64_t> batch_size{};  ///< ≥ 1; all rows if absent
     std::optional<double> batch_share{};        ///< in (0, 1]; takes the place of batch_size
     double worker_momentum = 0;                 ///< β in [0, 1)
@@ -58,7 +58,7 @@ class DistributedGradient final : public Training {
   void do_server_step(const ServerStep& step, std::span<double> parameters) const override;
 
   Options options_;
-  std::shared_ptr<const Schedule> schedule_;
+  std::shared_ptr<const config::Schedule> schedule_;
 };
 
 }  // namespace stakemine::learning

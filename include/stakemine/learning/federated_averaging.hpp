@@ -87,7 +87,7 @@ class FederatedAveraging final : public Training {
   void do_server_step(const ServerStep& step, std::span<double> parameters) const override;
 
   Options options_;
-  std::shared_ptr<const Schedule> schedule_;
+  std::shared_ptr<const config::Schedule> schedule_;
   std::shared_ptr<const LocalOptimizer> optimizer_;
 };
 

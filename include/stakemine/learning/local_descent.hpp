@@ -3,7 +3,7 @@
 #pragma once
 
 #include "stakemine/learning/local_optimizer.hpp"
-#include "stakemine/learning/schedule.hpp"
+#include "stakemine/config/schedule.hpp"
 #include "stakemine/learning/training.hpp"
 
 #include <cstdint>
@@ -30,7 +30,7 @@ struct LocalDescent {
   std::optional<std::uint64_t> local_epochs{};  ///< in [1, 1e6]; absent: 1, or the method counts steps
   std::optional<std::uint64_t> batch_size{};    ///< ≥ 1
   double learning_rate = 0.1;                   ///< > 0
-  config::Choice<Schedule> schedule = Schedule::family().choose("constant");
+  config::Choice<config::Schedule> schedule = config::Schedule::family().choose("constant");
   ClientCount clients_per_round{};
   config::Choice<ClientSampling> client_sampling = ClientSampling::family().choose("uniform");
 

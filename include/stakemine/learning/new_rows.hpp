@@ -19,10 +19,12 @@ struct NewRows {
   std::optional<DateOrder> date_order{};
 };
 
-/// As predict_file(). Texts such as "NA" are missing values, unless the model knows them as texts.
+/// Prepares all rows like the training rows and predicts them. The table needs the columns of the features, in any
+/// order. Texts such as "NA" are missing values, unless the model knows them as texts.
+/// \throws UserError for a bad file, or if the model was not trained on a CSV file.
 [[nodiscard]] Predictions predict_rows(const TrainedModel& trained, const NewRows& rows, const BlockRunner& runner);
 
-/// As read_column().
+/// The fields of one column, such as the patients' identifiers. \throws UserError
 [[nodiscard]] std::vector<std::string> texts_of_column(const TrainedModel& trained, const NewRows& rows,
                                                        const std::string& column);
 

@@ -88,10 +88,4 @@ class Placement {
   [[nodiscard]] virtual Partition do_place(Dataset& data, const PlacementRequest& request) const = 0;
 };
 
-// These are the names of 0.1.0.
-[[deprecated("use give_rows_to_miners")]] inline Partition hold(Dataset& data, std::span<const std::uint32_t> order,
-                                                                std::span<const std::uint32_t> counts) {
-  return give_rows_to_miners(data, order, counts);
-}
-
 }  // namespace stakemine::learning

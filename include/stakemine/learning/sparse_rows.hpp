@@ -62,9 +62,4 @@ struct SparseRows {
   return count;
 }
 
-// These are the names of 0.1.0.
-[[deprecated("use stored_number_count")]] inline std::uint64_t numbers_held(std::span<const RowExtent> rows) {
-  return stored_number_count(rows);
-}
-
 }  // namespace stakemine::learning

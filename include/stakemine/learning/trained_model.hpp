@@ -77,12 +77,4 @@ struct Predictions {
   std::vector<std::string> warnings{};  ///< a line for each column with values unlike those of the training rows
 };
 
-/// Prepares all records of a CSV file like the training rows and predicts them. The file needs the columns of the
-/// features, in any order. \throws UserError for a bad file, or if the model was not trained on a CSV file.
-[[nodiscard]] Predictions predict_file(const TrainedModel& trained, const std::string& file, const BlockRunner& runner);
-
-/// The fields of one column of such a file, such as the patients' identifiers. \throws UserError
-[[nodiscard]] std::vector<std::string> read_column(const TrainedModel& trained, const std::string& file,
-                                                   const std::string& column);
-
 }  // namespace stakemine::learning

@@ -108,19 +108,6 @@ class Training {
   [[nodiscard]] double update_flops(const Model& model, const ModelShape& shape, std::uint64_t rows,
                                     std::optional<std::uint64_t> steps = std::nullopt) const;
 
-  // These are the names of 0.1.0.
-  [[deprecated("use update_size")]] std::size_t result_size(std::size_t parameter_count) const {
-    return update_size(parameter_count);
-  }
-  [[deprecated("use compute_update")]] void local_result(const LocalTask& task, ModelScratch& scratch,
-                                                         std::span<double> result) const {
-    compute_update(task, scratch, result);
-  }
-  [[deprecated("use update_flops")]] double local_flops(const Model& model, const ModelShape& shape,
-                                                        std::uint64_t rows) const {
-    return update_flops(model, shape, rows);
-  }
-
   /// Applies the aggregate to the parameters [p], in place.
   void server_step(const ServerStep& step, std::span<double> parameters) const;
 

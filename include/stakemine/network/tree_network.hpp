@@ -126,8 +126,6 @@ class TreeNetwork final : public Network {
   /// From now on, asks `arrival` about each message that was not lost at its departure, one call at a time. It is like
   /// MessageFaults::arrival_on.
   void cut_transfers(std::function<VirtualTime(const TreeMessage&, MessageFate&, Duration takes)> arrival);
-  /// The same for the hops of the coordinator alone.
-  void fail_with_hub(std::function<VirtualTime(MessageFate&, VirtualTime departure, Duration takes)> arrival);
   /// From now on, an update fails if its miner does before it has arrived. \param fails_at returns the miner's first
   /// failure from a time on, and is called in parallel for different miners.
   void fail_with_miners(std::function<VirtualTime(std::uint32_t miner, VirtualTime from)> fails_at);
@@ -156,7 +154,6 @@ class TreeNetwork final : public Network {
   [[nodiscard]] bool carry(const TransferBatch& batch, VirtualTime before, std::span<VirtualTime> arrivals) override;
   [[nodiscard]] bool completes_request() const override;
   [[nodiscard]] VirtualTime request_ends_at() const override;
-  [[deprecated("every round ends")]] [[nodiscard]] bool waits_forever() const { return false; }  // NOLINT(*-to-static)
   [[nodiscard]] TreeTraffic round_traffic() const;
   /// For each miner of the last batch whose update has arrived: the time from when its aggregator sent the assignment
   /// until it had the update. Empty unless the setup asks for it.

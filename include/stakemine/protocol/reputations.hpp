@@ -20,9 +20,6 @@ enum class AppliesTo {
   allocation,   ///< the weights by which shards are allocated
   aggregation,  ///< the weights of updates in the aggregate
   audit_rate,   ///< the probabilities of audits
-  work [[deprecated("use allocation")]] = allocation,
-  say [[deprecated("use aggregation")]] = aggregation,
-  audits [[deprecated("use audit_rate")]] = audit_rate,
 };
 [[nodiscard]] std::span<const std::pair<std::string_view, AppliesTo>> enum_names(AppliesTo);
 
@@ -41,7 +38,6 @@ class Reputations {
   Reputations(const ReputationConfig& config, const Population& population);
 
   [[nodiscard]] bool applies_to(AppliesTo what) const;
-  [[deprecated("use applies_to")]] bool weighs(AppliesTo what) const { return applies_to(what); }
   [[nodiscard]] double factor(MinerIndex miner) const { return floor_ + (1 - floor_) * scores_[miner]; }
   /// [miners] current scores, in [0, 1].
   [[nodiscard]] std::span<const double> scores() const { return scores_; }
@@ -64,7 +60,6 @@ class Reputations {
 
   /// The miners that took a new identity in the last call of observe(), ascending.
   [[nodiscard]] const std::vector<MinerIndex>& new_identities() const { return new_identities_; }
-  [[deprecated("use new_identities")]] const std::vector<MinerIndex>& came_back() const { return new_identities(); }
   /// How many new identities have been taken since the beginning of the run.
   [[nodiscard]] std::uint64_t newcomers() const { return newcomers_; }
   void serialize(Archive& archive) { archive(records_, scores_, newcomers_, lost_scores_); }
@@ -87,8 +82,5 @@ class Reputations {
   std::vector<MinerIndex> new_identities_;
   std::vector<KnownScore> known_;  // by a hash of the record
 };
-
-// These are the names of 0.1.0.
-using Weighs [[deprecated("use AppliesTo")]] = AppliesTo;
 
 }  // namespace stakemine::protocol

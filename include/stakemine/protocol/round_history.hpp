@@ -18,7 +18,6 @@ namespace stakemine::protocol {
 class RoundHistory {
  public:
   static constexpr std::size_t kMaximum = 4096;
-  [[deprecated("use kMaximum")]] static constexpr std::size_t kMost = kMaximum;
   /// If this is the last of the wanted rounds, all rounds are kept.
   static constexpr Round kEveryRound = std::numeric_limits<Round>::max();
 

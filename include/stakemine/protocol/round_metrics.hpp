@@ -14,13 +14,6 @@
 #include <string_view>
 #include <vector>
 
-// Programs have include/compat in their include path; the sources of this project do not.
-#if __has_include("stakemine/protocol/old_round_members.hpp")
-#include "stakemine/protocol/old_round_members.hpp"
-#else
-#include "../../compat/stakemine/protocol/old_round_members.hpp"
-#endif
-
 namespace stakemine::protocol {
 
 /// Says how the values of all rounds are combined into one value for the run.
@@ -59,13 +52,8 @@ struct Metric {
   Combine combine = Combine::last;
   MetricGroup group = MetricGroup::other;
   Shown shown = Shown::if_present;
-  std::string_view old_name = {};  ///< of an earlier release; rounds.csv has the column under both names
   /// With these two, reports derive the column's description from this row.
   std::string_view label = {}, meaning = {};
-
-  [[nodiscard]] bool is_named(std::string_view text) const {
-    return !text.empty() && (text == name || text == old_name);
-  }
 };
 
 /// All metrics that a run can have, in the order of rounds.csv.
@@ -129,22 +117,12 @@ struct AccuracyRecord {
 };
 
 /// Totals of all metrics over all rounds, including rounds that the history does not keep.
-class RoundTotals : public OldRoundTotals {
+class RoundTotals {
  public:
-  /// The number of rounds. Write `rounds()`; programs for 0.1.0 read it as a member.
-  class RoundCount {
-   public:
-    [[nodiscard]] std::uint64_t operator()() const { return count_; }
-    operator std::uint64_t() const { return count_; }
-
-   private:
-    friend RoundTotals;
-    std::uint64_t count_ = 0;
-  } rounds;
-
   RoundTotals() : totals_(round_metrics().size()) {}
 
   void add(const MetricRow& round);
+  [[nodiscard]] std::uint64_t rounds() const { return rounds_; }
   [[nodiscard]] const MetricTotal& operator[](MetricId metric) const { return totals_[metric.index()]; }
   [[nodiscard]] const MetricTotal& operator[](std::string_view name) const { return totals_[MetricId{name}.index()]; }
   /// The value for the run, combined as the metric's `combine` says.
@@ -160,6 +138,7 @@ class RoundTotals : public OldRoundTotals {
   void serialize(Archive& archive);
 
  private:
+  std::uint64_t rounds_ = 0;
   std::vector<MetricTotal> totals_;
   std::vector<AccuracyRecord> accuracy_records_;  // ascending
 };

@@ -81,7 +81,6 @@ struct RoundRecord {
   MetricRow metrics;                              ///< measured by the stages
   std::string digest;                             ///< of all events, models and balances up to the end of this round
   std::uint64_t first_request = 0, requests = 0;  ///< first tag and number of its requests for updates
-  STAKEMINE_OLD_ROUND_MEMBERS;                    ///< deprecated: copies of the metrics, such as `test_accuracy`
   RoundWaits waits{};
 
   [[nodiscard]] std::optional<double> operator[](std::string_view metric) const { return metrics[metric]; }
@@ -166,19 +165,14 @@ class WorkObserver {
   virtual void request_ended(const EndedRequest& request) = 0;
   /// Asynchronous runs, and chunks of `dispatch`: an assignment has ended.
   virtual void work_ended(const EndedWork& work) = 0;
+  /// Whether the run must keep a record of each assignment. It is asked before each round.
+  [[nodiscard]] virtual bool wants_assignments() const { return false; }
+  /// Synchronous runs: the final records of a round, before RoundObserver::round_finished(). The assignments may be
+  /// empty if they were not wanted. The sums are the transfers of `accumulate`, to the coordinator or in a ring.
+  virtual void round_recorded(std::span<const AssignmentRecord> /*assignments*/,
+                              std::span<const AssignmentRecord> /*sums*/) {}
   /// Saves or restores the state between rounds.
   virtual void serialize(Archive& archive) = 0;
-};
-
-/// A WorkObserver that also gets the final records of each round. Asynchronous runs have none.
-class RecordObserver : public WorkObserver {
- public:
-  /// Whether the run must keep a record of each assignment. It is asked before each round.
-  [[nodiscard]] virtual bool wants_assignments() const = 0;
-  /// Called before RoundObserver::round_finished(). \param assignments may be empty if they were not wanted.
-  /// \param sums are the transfers of `accumulate`, to the coordinator or in a ring.
-  virtual void round_recorded(std::span<const AssignmentRecord> assignments,
-                              std::span<const AssignmentRecord> sums) = 0;
 };
 
 using WorkObservers = std::vector<WorkObserver*>;

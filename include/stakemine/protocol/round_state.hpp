@@ -105,7 +105,7 @@ struct RoundState {
   // Written by commit_aggregate:
   std::vector<std::uint32_t> missed_votes;  ///< validators that failed to vote, ascending
 
-  // Written by collect_updates or take_majority, if shards are replicated and pay depends on single updates:
+  // Written by close_collection, if shards are replicated and pay depends on single updates:
   std::optional<DeliveredCopies> copies;
 
   // Written by aggregate_updates. protect_aggregate adds noise; commit_aggregate clears the result if the vote fails.

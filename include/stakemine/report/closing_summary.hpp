@@ -3,7 +3,6 @@
 #pragma once
 
 #include "stakemine/experiment/result.hpp"
-#include "stakemine/report/answer.hpp"
 
 #include <cstdint>
 #include <filesystem>
@@ -14,8 +13,11 @@ namespace stakemine::report {
 /// After which round, and why, a run ended because no further round was possible; else empty.
 [[nodiscard]] std::string dead_end(const experiment::Summary& summary);
 
-/// The answer as lines for a terminal. An empty line follows its text, and another its basis.
-[[nodiscard]] std::string terminal_text(const Answer& answer);
+/// The verdict of a result, with which its page begins. Without a verdict, it has the key figures in one line.
+struct Answer {
+  std::string text;   ///< names of config values are between backticks
+  std::string basis;  ///< the warnings and footnotes of the result; may be empty
+};
 
 /// A text as lines for a terminal, each ending with a line feed.
 [[nodiscard]] std::string wrapped_text(const std::string& text);

@@ -38,13 +38,4 @@ struct MetricDifference {
 /// The number (from 1) of the first round whose digests differ or that only one run has; nullopt if the runs are equal.
 [[nodiscard]] std::optional<std::uint64_t> first_different_round(const StoredRun& left, const StoredRun& right);
 
-/// The differences between two text files, compared line by line. Used for the tables of studies.
-struct LineDifference {
-  std::uint64_t lines = 0;  ///< number of lines that differ
-  std::uint64_t first = 0;  ///< number of the first of them, from 1
-  std::string left, right;  ///< the first lines that differ
-};
-[[nodiscard]] std::optional<LineDifference> line_differences(const std::filesystem::path& left,
-                                                             const std::filesystem::path& right);
-
 }  // namespace stakemine::report

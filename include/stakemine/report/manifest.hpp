@@ -47,7 +47,4 @@ struct Manifest {
 /// Writes manifest.json. Its last member is the hash of the others.
 void write_manifest(std::ostream& out, const Manifest& manifest);
 
-/// Joins arguments to a shell command, with quotes where a shell needs them.
-[[nodiscard]] std::string shell_command(const std::vector<std::string>& arguments);
-
 }  // namespace stakemine::report

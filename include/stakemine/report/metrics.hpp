@@ -27,7 +27,7 @@ class Metrics {
 
   /// Returns one value per metric, or nullopt if the run does not have it. Takes about 10 µs.
   [[nodiscard]] std::vector<std::optional<double>> measure(const experiment::RunResult& result) const;
-  /// The values for the journal: those of measure(), followed by the judgement of the run (judgement_in()).
+  /// The values for the journal: those of measure(), followed by the judgement of the run (RecordLayout::Kind::sweep).
   [[nodiscard]] std::vector<std::optional<double>> record(const experiment::RunResult& result) const;
   /// Appends the useful work of the run, by which studies tell whether runs can be compared.
   void append_work(const experiment::RunResult& result, std::vector<std::optional<double>>& values) const;
@@ -43,20 +43,6 @@ void check_summary_number(const std::string& path, const std::string& place);
 
 /// The path of a metric's description (result_figures.hpp).
 [[nodiscard]] std::string figure_path_of(const study::MetricConfig& metric);
-
-/// The journal of a sweep keeps this part of the judgement of a run.
-struct TrialJudgement {
-  experiment::Outcome outcome = experiment::Outcome::completed;
-  experiment::Measure measure = experiment::Measure::time;
-  std::optional<double> value;           ///< of this measure
-  std::optional<double> guess_accuracy;  ///< of always predicting the most frequent class
-  std::optional<double> lost_share{};    ///< absent if the release that stored the run did not record it
-  /// [metrics] or empty: for a metric that chooses an element of a list by its index, a hash of that element's name.
-  std::vector<std::optional<double>> subjects{};
-};
-/// Reads the judgement from the values of Metrics::record(). The first two releases stored none; their runs count as
-/// diverged if the first metric is not a number, and else as completed. \param metrics the number of metrics.
-[[nodiscard]] TrialJudgement judgement_in(const std::vector<std::optional<double>>& values, std::size_t metrics);
 
 /// The numbers of summary.json with their paths ("rewards/gini"), in the order of the file. Flags count as 0 and 1.
 struct SummaryNumber {

@@ -2,7 +2,6 @@
 /// The result of `stakemine plan`, and the files, the page and the sentences that show it.
 #pragma once
 
-#include "stakemine/report/answer.hpp"
 #include "stakemine/report/manifest.hpp"
 #include "stakemine/report/study_directory.hpp"
 #include "stakemine/study/plan.hpp"
@@ -30,10 +29,6 @@ struct PlanReport {
 [[nodiscard]] config::Condition read_requirement(const std::string& text, const std::string& place);
 /// Parses `also_require` into `further_conditions`. \throws UserError
 void read_further_requirements(study::PlanConfig& plan, const std::string& place);
-
-[[nodiscard]] Answer answer_of(const PlanReport& report);
-/// A table for a terminal, with a line for each attempt, ascending by value.
-[[nodiscard]] std::string plan_table(const PlanReport& report);
 
 /// Writes plan.json, config.json, plan.csv, summary.json, manifest.json and report.html. \param resolved_config the
 /// network with the preferred end of the range.

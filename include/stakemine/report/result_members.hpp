@@ -141,9 +141,6 @@ void members_of(Io& io, typename Io::template Of<experiment::FaultReport>& fault
   io("reassign_s", faults.reassign_s);
   io("retransmission_s", faults.retransmission_s);
   io("reordering_s", faults.reordering_s);
-  // These are the names of 0.1.0.
-  io("vain_s", faults.idle_wait_s);
-  io("fallen_behind_s", faults.reordering_s);
   io.unless_empty("baselines", faults.baselines);
 }
 

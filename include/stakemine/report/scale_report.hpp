@@ -19,15 +19,13 @@ struct ScaleReport {
   StudyResult network;    ///< one cell per number of nodes; depends on the study alone
   StudyResult simulator;  ///< one cell per number of nodes and of threads: the cost of simulating
   study::ScaleFits fits;
-  std::vector<study::Gain> gains;  ///< of the largest network without each of its limits, the largest first
   bool is_complete = false;        ///< whether all trials and the search are finished
-  bool whole = false;              ///< deprecated: a copy of `is_complete`
   std::string title;               ///< of the config
   std::uint64_t rounds = 0, seed = 0;
   /// Numbers of nodes at which the digest depends on the number of threads. Any entry reveals a bug.
   std::vector<std::uint64_t> diverged;
   study::LimitSearch search = {};
-  std::vector<study::LimitGain> limits = {};  ///< `gains` and those of the search, the largest first
+  std::vector<study::LimitGain> limits = {};  ///< of the largest network, the largest gain first
   std::string currency{};                     ///< of the network's prices
   std::string cause_of_divergence = "a bug in stakemine";
   bool is_in_real_time = false;  ///< the runs had the wall clock
@@ -56,22 +54,14 @@ struct ScaleReport {
 /// fits.csv: one row per parameter of a law, with its value, interval and the relative error of the law, or the reason
 /// why the law does not fit.
 void write_scale_fits_csv(std::ostream& out, const study::ScaleFits& fits);
-/// limits.csv: one row per limit of the largest network, with the speed that it would have without this limit.
-void write_gains_csv(std::ostream& out, const std::vector<study::Gain>& gains);
 /// The same with all limits, and then a row for each advice for the largest network, named by its fields.
 void write_limits_csv(std::ostream& out, const ScaleReport& report);
-[[nodiscard]] std::vector<study::LimitGain> named_gains(const std::vector<study::Gain>& gains);
 /// Writes advice.json (advice.hpp) and its base configs. \return their names and hashes, for the manifest.
 [[nodiscard]] std::vector<NamedHash> write_scale_advice(const StudyDirectory& directory, const study::ScaleStudy& study,
                                                         const study::LimitSearch& search);
 /// times_fits.csv: how the real time of a simulation grows with the nodes, one row per number of threads.
 void write_cost_fits_csv(std::ostream& out, const ScaleReport& report);
 
-/// The head of the table with the cost of simulating, and the line for a finished cell of `simulator`.
-[[nodiscard]] std::string scale_table_head();
-[[nodiscard]] std::string scale_table_line(const ScaleReport& report, std::uint64_t cell);
-/// For the terminal: the advice for each size, and what the largest network gains without each limit.
-[[nodiscard]] std::string limits_table(const ScaleReport& report);
 /// How the work and the real time grow with the nodes, one sentence each. The first is about the work.
 [[nodiscard]] std::vector<std::string> describe(const ScaleReport& report);
 
@@ -87,10 +77,5 @@ void begin_scale_files(const StudyDirectory& directory, const study::ScaleStudy&
 /// times_summary.csv, times_fits.csv, report.html, and failures.csv if a trial failed.
 void write_scale_files(const StudyDirectory& directory, const study::ScaleStudy& study, const ScaleReport& report,
                        std::string_view resolved_config, const Manifest& manifest);
-
-// These are the names of 0.1.0.
-[[deprecated("use describe")]] inline std::vector<std::string> tell(const ScaleReport& report) {
-  return describe(report);
-}
 
 }  // namespace stakemine::report

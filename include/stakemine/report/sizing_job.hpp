@@ -6,7 +6,6 @@
 #pragma once
 
 #include "stakemine/config/input_files.hpp"
-#include "stakemine/report/answer.hpp"
 #include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/metrics.hpp"
 #include "stakemine/report/study_job.hpp"

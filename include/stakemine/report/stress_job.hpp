@@ -75,8 +75,6 @@ class StressJob {
   std::unique_ptr<State> state_;
 };
 
-/// The lines that explain the columns of stress_table_head().
-[[nodiscard]] std::string stress_table_legend();
 /// The text for a terminal: the answer, the table, and what was checked.
 [[nodiscard]] std::string stress_conclusion(const StressReport& report);
 

@@ -38,8 +38,6 @@ struct StressReport {
 /// Sums up the outcomes of all cells for each invariant.
 [[nodiscard]] std::vector<stress::Outcome> sum_of_outcomes(std::span<const stress::StressCell> cells);
 
-[[nodiscard]] std::string stress_table_head();
-[[nodiscard]] std::string stress_table_line(const stress::StressCell& cell);
 /// One line for each invariant that was checked, followed by examples of violations.
 [[nodiscard]] std::vector<std::string> describe_outcomes(const StressReport& report);
 
@@ -56,10 +54,5 @@ void render_stress_page(std::ostream& out, const StressReport& report, std::stri
 /// Renders report.html again from the other files of the folder. \throws UserError if one is missing or was not written
 /// by stakemine.
 void render_stored_stress_page(std::ostream& out, const std::filesystem::path& directory);
-
-// These are the names of 0.1.0.
-[[deprecated("use describe_outcomes")]] inline std::vector<std::string> tell_outcomes(const StressReport& report) {
-  return describe_outcomes(report);
-}
 
 }  // namespace stakemine::report

@@ -100,10 +100,4 @@ NamedHash write_file_atomically(const std::filesystem::path& file, const std::fu
 [[nodiscard]] std::filesystem::path numbered_directory(const std::filesystem::path& folder, std::string_view name,
                                                        StudyStart start);
 
-// These are the names of 0.1.0.
-[[deprecated("use write_file_atomically")]] inline void write_whole_file(
-    const std::filesystem::path& file, const std::function<void(std::ostream&)>& content) {
-  write_file_atomically(file, content);
-}
-
 }  // namespace stakemine::report

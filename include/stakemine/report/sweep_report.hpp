@@ -26,7 +26,6 @@ struct SweepReport {
   const study::Sweep* sweep = nullptr;  ///< must outlive the report
   StudyResult result;
   bool is_complete = false;          ///< whether all trials are finished
-  bool whole = false;                ///< deprecated: a copy of `is_complete`
   std::vector<TrialCurve> curves{};  ///< one for each of `result.records`
   /// The trials behind the recommendation, each repeated under a new seed; null if none was. It has no summaries.
   std::shared_ptr<const SweepReport> check{};
@@ -40,9 +39,6 @@ struct SweepReport {
 
 /// A short text with the number of runs and an estimate of their time and memory.
 [[nodiscard]] std::string describe_plan(const study::Sweep& sweep, const std::vector<study::CellEstimate>& estimates);
-/// A table for the terminal: the mean of each metric with its interval for the first `most` cells. Metrics that do
-/// not fit into 120 characters continue in a further table.
-[[nodiscard]] std::string sweep_table(const SweepReport& report, std::size_t most);
 
 /// The command that repeats one trial.
 [[nodiscard]] std::string trial_command(const study::Sweep& sweep, std::uint64_t cell, std::uint64_t seed);
@@ -60,11 +56,5 @@ void write_sweep_files(const StudyDirectory& directory, const SweepReport& repor
 /// be sorted. The page shows at most 40,000 means with their intervals (less than 10 MB). For larger grids it shows
 /// evenly spaced values of the longest axes, and says so.
 void render_sweep_page(std::ostream& out, const SweepReport& report, const Manifest& manifest);
-
-// These are the names of 0.1.0.
-[[deprecated("use describe_plan")]] inline std::string tell_plan(const study::Sweep& sweep,
-                                                                 const std::vector<study::CellEstimate>& estimates) {
-  return describe_plan(sweep, estimates);
-}
 
 }  // namespace stakemine::report

@@ -26,7 +26,7 @@ struct TraceLimits {
 /// message does not arrive. In synchronous rounds without chunks, `waiting` (for the other miners) and `idle` (no work
 /// in this round) fill the gaps. Assignments that overlap get further lanes, and another one shows when the miner is
 /// down. One object serves one run, under the virtual clock.
-class Trace final : public protocol::RecordObserver, public protocol::RoundObserver {
+class Trace final : public protocol::WorkObserver, public protocol::RoundObserver {
  public:
   /// \param out must outlive this.
   explicit Trace(std::ostream& out, const TraceLimits& limits = {});

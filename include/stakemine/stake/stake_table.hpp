@@ -15,7 +15,6 @@ namespace stakemine::stake {
 /// The stake of each miner in units of 10^-decimals tokens. A plain value.
 struct StakeTable {
   static constexpr int kMaximumDecimals = 9;
-  [[deprecated("use kMaximumDecimals")]] static constexpr int kMostDecimals = kMaximumDecimals;
 
   std::vector<std::uint64_t> units;  ///< [n], each below 2^62
   int decimals = kMaximumDecimals;

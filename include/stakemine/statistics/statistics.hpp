@@ -47,9 +47,6 @@ struct Interval {
 /// The interval of a share that was observed in `count` ≥ 1 independent cases (Wilson 1927). Unlike the usual
 /// approximation, it is right for shares near 0 and 1 too.
 [[nodiscard]] Interval share_interval(double share, double count);
-/// The interval of the difference a − b of two such shares (Agresti and Caffo 2000). It is too wide if both were
-/// observed in the same cases.
-[[nodiscard]] Interval share_difference_interval(double a, double count_a, double b, double count_b);
 
 /// The key of a bootstrap's random draws: a seed, and two numbers that are unique within the study.
 struct BootstrapKey {

@@ -83,19 +83,12 @@ class Load {
   /// The number of messages in one round, or of timers for a load of timers, from which the number of rounds follows.
   [[nodiscard]] std::uint64_t messages_a_round(std::uint32_t actors) const;
   /// Whether the load continues if messages are refused or dropped.
-  [[nodiscard]] virtual bool tolerates_losses() const { return bears_losses(); }
-  [[nodiscard]] virtual std::uint32_t maximum_actors() const { return most_actors(); }
-
-  // Deprecated: loads for 0.1.0 override these instead of the two above.
-  [[nodiscard]] virtual bool bears_losses() const { return false; }
-  [[nodiscard]] virtual std::uint32_t most_actors() const { return 1'000'000; }
+  [[nodiscard]] virtual bool tolerates_losses() const { return false; }
+  [[nodiscard]] virtual std::uint32_t maximum_actors() const { return 1'000'000; }
 
  private:
   [[nodiscard]] virtual std::unique_ptr<LoadRun> do_build(const LoadRequest& request) const = 0;
   [[nodiscard]] virtual std::uint64_t do_messages_a_round(std::uint64_t actors) const = 0;
 };
-
-// These are the names of 0.1.0.
-using Scene [[deprecated("use LoadRun")]] = LoadRun;
 
 }  // namespace stakemine::stress

@@ -102,7 +102,6 @@ class FullMailbox final : public Load {
   };
   explicit FullMailbox(const Options& options) : options_(options) {}
   [[nodiscard]] bool tolerates_losses() const override { return true; }
-  [[nodiscard]] bool bears_losses() const override { return tolerates_losses(); }
 
  private:
   [[nodiscard]] std::unique_ptr<LoadRun> do_build(const LoadRequest& request) const override;
@@ -137,7 +136,6 @@ class AllToAll final : public Load {
  public:
   explicit AllToAll() = default;
   [[nodiscard]] std::uint32_t maximum_actors() const override { return 2048; }
-  [[nodiscard]] std::uint32_t most_actors() const override { return maximum_actors(); }
 
  private:
   [[nodiscard]] std::unique_ptr<LoadRun> do_build(const LoadRequest& request) const override;

@@ -41,7 +41,6 @@ class MessageBook {
   [[nodiscard]] Stamp send(std::uint32_t channel, std::int64_t sent_ns, std::uint32_t amount = 0) noexcept;
   /// Removes the last record of send(), for a message that the engine refused.
   void cancel_send(std::uint32_t channel) noexcept;
-  [[deprecated("use cancel_send")]] void take_back(std::uint32_t channel) noexcept { cancel_send(channel); }
   /// Records a received message. \return whether its stamp is valid.
   bool receive(std::uint32_t receiver, const Stamp& stamp);
 

@@ -28,6 +28,7 @@
 
 namespace stakemine::study {
 
+class SearchProgress;
 struct Decision;
 struct LongRun;
 
@@ -86,6 +87,7 @@ struct AdviceCheck {
   std::optional<double> long_run_round_s{};    ///< the same for the round time
   /// The mean lost shares of the work, where `lost_share` counts shards. Absent if the shards are equal.
   std::optional<BeforeAndAfter> lost_work_share{};
+  std::optional<BeforeAndAfter> cost{};  ///< geometric means; only with prices
 };
 
 /// A change of a config that was simulated.
@@ -107,10 +109,8 @@ struct Remedy {
   std::optional<AdviceKind> kind{};
   std::optional<BeforeAndAfter> round_s{};
   std::optional<BeforeAndAfter> cost{};  ///< of the whole run; only with prices
-  /// The same two as geometric means over the seeds of `factor`.
-  std::optional<BeforeAndAfter> mean_round_s{}, mean_cost{};
-  std::optional<AdviceCheck> check{};  ///< absent in studies before 0.8.0
-  bool adds_hardware = false;          ///< it needs further or faster machines or links
+  std::optional<AdviceCheck> check{};    ///< absent in studies before 0.8.0
+  bool adds_hardware = false;            ///< it needs further or faster machines or links
 };
 
 /// The gain of a network if all fields of one limit are relieved.
@@ -122,6 +122,11 @@ struct LimitGain {
   /// It is 0 if the factor is from the real size.
   std::uint64_t miniature = 0;
 };
+
+/// What the largest network would gain without each limit of limits.hpp, as far as the records tell it. The largest
+/// gain comes first. A factor compares the accepted work per second.
+[[nodiscard]] std::vector<LimitGain> gains_without_limits(const ScaleStudy& study,
+                                                          std::span<const TrialRecord> records);
 
 /// The names of the two parts of load imbalance, as limits.
 inline constexpr std::string_view kMismatchLimit = "mismatch", kRoundingLimit = "rounding";
@@ -188,8 +193,6 @@ struct LimitSearch {
   /// Only if the search is incomplete: the best design that has run at its real size. It is never confirmed.
   std::optional<DecidedDesign> best_so_far{};
   [[nodiscard]] bool is_complete() const;
-  /// That of the unchanged network of this size; 0 if it is unknown.
-  [[nodiscard]] double lost_share_with(std::uint64_t nodes) const;
 };
 
 struct SizedRemedy {
@@ -200,8 +203,8 @@ struct SizedRemedy {
 /// `search`.
 [[nodiscard]] std::vector<SizedRemedy> ranked_remedies(const LimitSearch& search);
 
-/// Is called after each run of the search. \param share an estimate of the finished part, in [0, 1). It never falls.
-using SearchObserver = std::function<void(double share, std::uint64_t nodes)>;
+/// Is called after each run of the search. \param nodes of that run.
+using SearchObserver = std::function<void(const SearchProgress& progress, std::uint64_t nodes)>;
 
 /// Simulates what the search needs and the journal lacks, and appends the records. Call it after run_study(), with the
 /// same options. All sizes share one queue of runs, unless the options ask for one at a time. After a stop, the result

@@ -54,34 +54,21 @@ struct PlanConfig {
 /// Covers everything that the numbers of the runs depend on, except the network.
 [[nodiscard]] NamedHash identity_of(const PlanConfig& plan);
 
-struct PlanRun {
-  std::optional<double> figure;  ///< absent if the run failed or does not have the figure
-  std::string failure;           ///< empty if the run did not fail
-  // The next two keep their defaults if a line of the journal has only the figure.
-  experiment::Outcome outcome = experiment::Outcome::completed;
-  double lost_share = 0;                                 ///< of the assigned shards: those without an accepted update
-  std::vector<std::optional<double>> further_figures{};  ///< begins with those of the further conditions
-  std::vector<experiment::KeyFigure> key_figures{};
-  std::vector<experiment::RunNote> notes{};
-  std::vector<experiment::KeyFigure> facts{};  ///< as TrialRecord::figures
-};
-
 /// One value of the field, under all seeds.
 struct PlanAttempt {
-  config::Value value;         ///< as in `--set`
-  double number = 0;           ///< the same in base units
-  std::vector<PlanRun> runs;   ///< [seeds]
-  std::optional<double> mean;  ///< absent if a figure is absent
+  config::Value value;            ///< as in `--set`
+  double number = 0;              ///< the same in base units
+  std::vector<TrialRecord> runs;  ///< [seeds]
+  std::optional<double> mean;     ///< absent if a figure is absent
   bool meets = false;
   /// Whether a condition is on a time, bytes or a cost, and the useful share of the work is over a tenth less than with
   /// the best of the first values. The attempt then does not meet it.
   bool loses_too_much = false;
   std::vector<std::optional<double>> further_means{};  ///< [further conditions]
   bool misses_stop = false;  ///< a run does not reach `stop_when`, and no condition allows that
+  double lost_share = 0;     ///< the largest of its runs
   bool may_meet = false;     ///< whether the conditions hold somewhere in their 95 % intervals
 
-  /// The largest of its runs.
-  [[nodiscard]] double lost_share() const;
   /// That of the first run that failed; empty if none did.
   [[nodiscard]] std::string failure() const;
 };
@@ -90,7 +77,7 @@ struct PlanAttempt {
 struct EarlyPlanRun {
   double number = 0;  ///< the value in base units
   std::uint64_t repetition = 0;
-  PlanRun run;
+  TrialRecord run;
 };
 
 enum class PlanOutcome : std::uint8_t {

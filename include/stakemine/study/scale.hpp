@@ -120,15 +120,6 @@ class ScaleStudy final : public Study {
   std::uint64_t grid_trials_ = 0;
 };
 
-/// What the largest network of a study would gain without one of its limits.
-struct Gain {
-  Limit limit = Limit::hub;
-  double factor = 1;  ///< accepted work per second without the limit, divided by that with it; a geometric mean
-  std::optional<statistics::Interval> interval;  ///< 95 %, over the seeds; absent for a single one
-};
-/// The gains that the records support, the largest first.
-[[nodiscard]] std::vector<Gain> gains_without_limits(const ScaleStudy& study, std::span<const TrialRecord> records);
-
 /// Describes how the assigned work of a round grows with the number of nodes.
 enum class ScalingKind {
   weak,    ///< proportionally (Gustafson 1988)

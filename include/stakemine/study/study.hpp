@@ -109,7 +109,6 @@ struct StudyOptions {
     concurrent,     ///< several trials at once, each on one thread; then those that need much memory, one at a time
     one_at_a_time,  ///< each with the threads of its config, to measure the simulator
     first_seeds_alone,  ///< the first repetition of each cell one at a time, and then the others concurrently
-    beside_each_other [[deprecated("use concurrent")]] = concurrent,
   };
   Order order = Order::concurrent;
   std::uint32_t threads = 0;                 ///< 0: one per core

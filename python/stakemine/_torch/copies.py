@@ -123,10 +123,7 @@ def shaken(module: Any, scale: float, seed: int) -> Any:
 
 
 def checksum_of(options: object, module: Any, loss: Any) -> str:
-    """A hash of the tensors, the settings and the code of a module and its loss.
-
-    What follows the last colon is the hash of version 1, by which a run of an older release is recognised.
-    """
+    """A hash of the tensors, the settings and the code of a module and its loss."""
     texts, arrays, code = [repr(options)], [], []
     for part in (*_parts_of_module(module), *_parts_of_loss(loss)):
         if isinstance(part, torch.Tensor):

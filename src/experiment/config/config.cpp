@@ -41,17 +41,6 @@ namespace {
 
 using config::Description;
 
-constexpr std::uint64_t kSeedOfDocuments = 1;
-
-// A struct that code has made keeps the seed 0, as in earlier releases.
-struct DescriptionOfDocuments : config::ObjectDescription {
-  DescriptionOfDocuments(config::ObjectDescription&& of_struct) : ObjectDescription(std::move(of_struct)) {
-    auto defaults = std::make_shared<ExperimentConfig>();
-    defaults->seed = kSeedOfDocuments;
-    defaults_ = std::move(defaults);
-  }
-};
-
 // This is decided once, so that it stays if a run for comparison gives some miners a stake.
 std::optional<aggregation::WeightSource> weighting_to_assume(const ExperimentConfig& config) {
   if (config.exchange.is_gossip()) return aggregation::WeightSource::equal;  // Groups average their members' models.
@@ -162,7 +151,6 @@ ExperimentConfig read_with(const std::string& name, const std::string& directory
                            const std::shared_ptr<const tasks::ShardCode>& work = tasks::WorkScope::current()) {
   ExperimentConfig config;
   config.file = name;
-  config.seed = kSeedOfDocuments;
   const InputWarnings warnings;
   config::Reader reader{name, directory};
   read_with_work(work, config, reader, read);
@@ -251,7 +239,7 @@ const config::ObjectDescription& ReportConfig::description() {
 }
 
 const config::ObjectDescription& ExperimentConfig::description() {
-  static const DescriptionOfDocuments described =
+  static const auto described =
       Description<ExperimentConfig>("experiment", "A network, its task and how long it runs.")
           .field("$schema", &ExperimentConfig::schema, "Location of the JSON Schema, for editors only.")
           .field("description", &ExperimentConfig::description_text, "A short description of the network.")

@@ -3,7 +3,7 @@
 
 #include "stakemine/core/error.hpp"
 
-#include "core/shell_words.hpp"
+#include "core/shell_command.hpp"
 #include "experiment/config/conflicts.hpp"
 
 #include <algorithm>
@@ -153,7 +153,7 @@ ExperimentConfig read_or_advise(const ReadDocument& read, const std::vector<conf
     const std::vector<std::string> changes = AdviceSearch{read, overrides}.find(lines);
     if (changes.empty()) throw;
     *last += ". No conflict is left with";
-    for (const std::string& change : changes) *last += ' ' + shell_words({"--set", change});
+    for (const std::string& change : changes) *last += ' ' + shell_command({"--set", change});
     throw UserError(std::move(lines));
   }
 }

@@ -76,8 +76,6 @@ constexpr Feature kNoticeLeave{"notice_leave", "/protocol/notice_leave",
                                [](Of f) { return f.config.protocol.notice_leave.value_or(false); }};
 constexpr Feature kReplication{"replication", "/protocol/replication",
                                [](Of f) { return f.config.protocol.replication.copies > 1; }};
-constexpr Feature kTakeMajority{"a majority of replicated copies", "/protocol/replication/take",
-                                [](Of f) { return f.config.protocol.replication.take == protocol::Take::majority; }};
 constexpr Feature kVerification{"verification", "/protocol/verification",
                                 [](Of f) { return static_cast<bool>(f.config.protocol.verification); }};
 constexpr Feature kRecomputation{"verification that recomputes", "/protocol/verification", [](Of f) {

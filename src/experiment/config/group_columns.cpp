@@ -5,7 +5,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/input_notes.hpp"
 
-#include "config/old_names.hpp"
+#include "config/field_entries.hpp"
 #include "config/table/column_roles.hpp"
 #include "config/table/named_column.hpp"
 

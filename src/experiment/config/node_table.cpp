@@ -5,7 +5,7 @@
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/input_notes.hpp"
 
-#include "config/old_names.hpp"
+#include "config/field_entries.hpp"
 #include "config/struct_walk.hpp"
 #include "config/table/row_filter.hpp"
 #include "config/written_paths.hpp"
@@ -161,7 +161,7 @@ void write_group(const config::ObjectDescription& description, const void* group
   }
   writer.begin_object();
   for (const auto& field : description.fields()) {
-    if (!config::is_written(description, *field, group)) continue;
+    if (!config::is_written(*field, group)) continue;
     if (const auto derived = table->derived.find(field->name()); derived != table->derived.end()) {
       const config::WrittenPaths as_when_read{[](const std::string& absolute_path) { return absolute_path; }};
       if (derived->second == config::json_of_field(*field, group)) continue;

@@ -7,6 +7,7 @@
 #include "stakemine/experiment/config.hpp"
 
 #include "config/member_defaults.hpp"
+#include "config/opening_old_study.hpp"
 #include "config/spellings.hpp"
 
 #include <algorithm>
@@ -76,6 +77,24 @@ class JsonPlace {
     assume(key, config::Value::make_object());
     return (*this)[key];
   }
+  /// Replaces this text, if it is `old_text`.
+  void replace(std::string_view old_text, const char* text) const {
+    if (is_one_of({old_text})) *value_ = text;
+  }
+  /// Replaces a word within this text.
+  void replace_word(std::string_view old_word, std::string_view word) const {
+    if (value_ == nullptr || !value_->is_string()) return;
+    std::string text = value_->string();
+    const std::size_t position = text.find(old_word);
+    if (position != std::string::npos) *value_ = text.replace(position, old_word.size(), word);
+  }
+  void rename(const std::string& old_key, const std::string& key) const {
+    const JsonPlace old = (*this)[old_key];
+    if (!old.exists()) return;
+    config::Value value = *old.value_;
+    remove(old_key);
+    value_->set(key, std::move(value));
+  }
   void remove(const std::string& key) const {
     if (value_ == nullptr || !value_->is_object()) return;
     const std::string spelling = config::key_in(*value_, key);
@@ -120,6 +139,24 @@ void migrate_protocol(const JsonPlace& root) {
   const JsonPlace dispatch = protocol["dispatch"];
   dispatch.assume("probe", dispatch["queue"].is_one_of({"guided"}));
   dispatch.assume("per_core", false);
+}
+
+// These are the keys and words of 0.1.0, which releases up to 0.15.0 accepted too.
+void migrate_old_names(const JsonPlace& root) {
+  const JsonPlace reputation = root["protocol"]["reputation"];
+  for (const JsonPlace& word : reputation["weighs"].children()) {
+    word.replace("work", "allocation");
+    word.replace("say", "aggregation");
+    word.replace("audits", "audit_rate");
+  }
+  reputation.rename("weighs", "applies_to");
+  root["stop_when"].replace_word("vain_s", "idle_wait_s");
+}
+
+// No config of today gives the results of "take": "majority". It stays, so that the reader refuses to run the config.
+void migrate_replication(const JsonPlace& replication) {
+  const bool is_repeatable = !replication["take"].is_one_of({"majority"});
+  if (is_repeatable || config::OpeningOldStudy::is_active()) replication.remove("take");
 }
 
 void migrate_exchange(const JsonPlace& root) {
@@ -237,6 +274,8 @@ config::Value with_old_defaults(config::Value document) {
   migrate_network(root);
   migrate_outages(root["faults"]);
   migrate_protocol(root);
+  migrate_old_names(root);
+  migrate_replication(root["protocol"]["replication"]);
   migrate_exchange(root);
   migrate_consensus(root["consensus"]);
   migrate_task(root["task"]);

@@ -24,7 +24,7 @@ std::optional<config::Dimension> dimension_of_column(std::string_view name) {
   using config::Dimension;
   if (name == "round") return Dimension::none;
   for (const protocol::Metric& metric : protocol::round_metrics()) {
-    if (!metric.is_named(name)) continue;
+    if (metric.name != name) continue;
     if (metric.unit == "s") return Dimension::duration;
     if (metric.unit == "bytes") return Dimension::size;
     return metric.unit.empty() ? Dimension::share : Dimension::none;

@@ -71,16 +71,12 @@ void derive_from_column(const protocol::Metric& metric, std::vector<DescribedFig
   }
   const auto found = std::ranges::find(figures, path, &DescribedFigure::path);
   if (found == figures.end()) return;
-  DescribedFigure column = *found, combined = *found;
+  DescribedFigure combined = *found;
   combined.path = fmt::format("{}{}", kCombinedColumns, metric.name);
   combined.meaning = fmt::format("The {} of this column of rounds.csv.", combination_of(metric.combine));
   if (metric.combine != protocol::Combine::last) combined.label += fmt::format(" ({})", combination_of(metric.combine));
-  combined.traits = combined_traits(column.traits, metric.combine);
+  combined.traits = combined_traits(found->traits, metric.combine);
   figures.push_back(std::move(combined));
-  if (metric.old_name.empty()) return;
-  column.path = fmt::format("rounds.csv/{}", metric.old_name);
-  column.meaning = fmt::format("An old name of `{}`.", metric.name);
-  figures.push_back(std::move(column));
 }
 
 }  // namespace

@@ -472,9 +472,6 @@ void add_network_figures(FigureTable& table) {
           {"retransmission_s", "delay by retransmissions", seconds, lower, plain, flatters_run,
            "The sum over all messages. With TCP or heartbeats, it includes their waits for short cuts."},
           {"reordering_s", "delay by reordering", seconds, lower, plain, flatters_run, "The sum over all messages."},
-          {"vain_s", "wait for missing updates", seconds, lower, plain, flatters_run, "An old name of `idle_wait_s`."},
-          {"fallen_behind_s", "delay by reordering", seconds, lower, plain, flatters_run,
-           "An old name of `reordering_s`."},
       });
   table.repeat("faults/baselines/*/",
                {.from = "", .whose = "without a fault", .remark = "in a run without some faults", .is_other_run = true},

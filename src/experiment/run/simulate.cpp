@@ -54,7 +54,6 @@ RoundSource rounds_of(RoundSpool& spool, protocol::RequestFaults tallies) {
     spool.for_each([&](const RoundRecord& record) {
       RoundRecord noted = record;
       protocol::note(tallies, noted);
-      protocol::fill_old_members(noted);
       see(noted);
     });
   };
@@ -266,8 +265,6 @@ RunResult simulate(const ExperimentConfig& config, const SimulateOptions& option
 
 RunResult simulate_as_is(const ExperimentConfig& config, const SimulateOptions& options) {
   SimulateOptions current = options;
-  if (options.observer != nullptr) current.observers.push_back(options.observer);
-  current.observer = nullptr;
   RunResult result;
   std::optional<MemoryWatch> watch;
   try {

@@ -5,8 +5,31 @@
 
 #include <algorithm>
 #include <limits>
+#include <map>
 
 namespace stakemine::experiment {
+
+std::string_view topic_of_key_figure(std::string_view path) {
+  static const std::map<std::string_view, std::string_view> kTopics{
+      {"test_accuracy", "accuracy"},
+      {"scores/auc", "AUC"},
+      {"test_rmse", "root mean squared error"},
+      {"train_loss", "training loss"},
+      {"round_s", "time of a round"},
+      {"lost_work_share", "lost share of the work"},
+      {"lost_share", "lost work"},
+      {"destroyed_work", "destroyed work"},
+      {"verification/error_rate", "error rate"},
+      {"attack/targeted_success_rate", "success of the attack"},
+      {"quorum/forged", "forged rounds"},
+      {"quorum/forgeries_committed", "committed forgeries"},
+      {"privacy/epsilon", "epsilon"},
+      {"attack/reward_share", "attackers' pay"},
+      {"cost/total", "cost"},
+  };
+  const auto found = kTopics.find(path);
+  return found == kTopics.end() ? path : found->second;
+}
 
 std::vector<KeyFigure> key_figures_of(const Summary& summary) {
   std::vector<KeyFigure> figures;

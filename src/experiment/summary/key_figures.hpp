@@ -34,6 +34,9 @@ inline constexpr std::array kKeyPaths{"test_accuracy",
                                       kSlashedPath,
                                       "cost/total"};
 
+/// The topic of a run's key figure in findings.json. Scripts select records by it, so it stays if the label changes.
+[[nodiscard]] std::string_view topic_of_key_figure(std::string_view path);
+
 /// Returns the round time, and whichever of the other figures apply. A run without a finished round has none.
 /// Only a run with unequal shards has "lost_work_share". The quality of a diverged model is not a number.
 [[nodiscard]] std::vector<KeyFigure> key_figures_of(const Summary& summary);

@@ -139,8 +139,6 @@ FaultReport fault_report(const NetworkRun& run) {
                      .reassign_s = run.totals["reassign_s"].sum.value(),
                      .retransmission_s = seconds(run.messages.retransmission_delay),
                      .reordering_s = seconds(run.messages.reordering_delay),
-                     .vain_s = run.totals["idle_wait_s"].sum.value(),
-                     .fallen_behind_s = seconds(run.messages.reordering_delay),
                      .baselines = {}};
 }
 
@@ -199,7 +197,6 @@ std::string aggregation_text(const aggregation::AggregationConfig& config, aggre
 void summarise(const Network& network, NetworkRun& run, RunResult& result) {
   const ExperimentConfig& config = network.config;
   result.rounds = run.rounds;
-  for (RoundRecord& round : result.rounds) protocol::fill_old_members(round);
   result.totals = run.totals;
   result.miners = miner_table(network.population, run);
   result.validators = validator_rows(network.population, run);

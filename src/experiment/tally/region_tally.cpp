@@ -18,7 +18,7 @@ bool drops_work(const protocol::ProtocolConfig& protocol) {
 
 // The end of a plain request does not tell which of its missing responses were needed.
 bool has_spare_copies(const protocol::ProtocolConfig& protocol) {
-  return protocol.replication.copies > 1 && protocol.replication.take == protocol::Take::first && !drops_work(protocol);
+  return protocol.replication.copies > 1 && !drops_work(protocol);
 }
 
 }  // namespace

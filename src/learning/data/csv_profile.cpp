@@ -240,29 +240,11 @@ CsvProfile Profiler::finish() && {
 
 }  // namespace
 
-CsvProfile profile_csv(const std::string& file) {
-  return profile_csv(file, {});
-}
-
-CsvProfile profile_csv(const std::string& file, const config::TextRequest& request) {
-  Profiler profiler;
-  profiler.add_file(file, request);
-  return std::move(profiler).finish();
-}
-
 CsvProfile profile_csv_files(std::span<const std::string> files, const config::TextRequest& request) {
   Profiler profiler;
   for (const std::string& file : files)
     if (profiler.add_file(file, request) == 0) throw UserError(fmt::format("{}: has a header, but no rows", file));
   return std::move(profiler).finish();
-}
-
-std::uint64_t count_holders(const std::string& file, const FieldFormat& format, const std::string& column,
-                            const std::string& label) {
-  TableReader reader{file, {.text = {.format = table_format(format), .column = label}}};
-  LabelIndex holders;
-  add_holders(reader, format, column, label, holders);
-  return sorted_classes(holders.names()).names.size();
 }
 
 }  // namespace stakemine::learning

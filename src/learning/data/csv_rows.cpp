@@ -404,14 +404,6 @@ DateOrder find_date_order(const TableReader& table, const CsvColumns& columns, D
   return order;
 }
 
-void add_holders(TableReader& table, const FieldFormat& format, std::string_view holder, std::string_view label,
-                 LabelIndex& values) {
-  const MissingTexts missing{format};
-  const std::size_t named = table.column_index(holder), predicted = table.column_index(label);
-  while (table.next())
-    if (!missing.contain(table, named) && !missing.contain(table, predicted)) (void)values(table.text(named));
-}
-
 Matrix allocate_rows(const std::string& file, std::size_t rows, std::size_t columns, double memory_bytes) {
   if (sizeof(double) * static_cast<double>(rows) * static_cast<double>(columns) > memory_bytes)
     refuse_rows(file, rows, columns);

@@ -92,10 +92,6 @@ void record_format(const config::TableReader& table, FieldFormat& format);
 [[nodiscard]] DateOrder find_date_order(const config::TableReader& table, const CsvColumns& columns,
                                         DateOrder preferred, std::string_view option);
 
-/// Adds the values of the column `holder`, from the rows in which it and `label` have a value.
-void add_holders(config::TableReader& table, const FieldFormat& format, std::string_view holder, std::string_view label,
-                 LabelIndex& values);
-
 /// \throws UserError that names the file and the need, if the numbers take more than `memory_bytes` or than is left.
 [[nodiscard]] Matrix allocate_rows(const std::string& file, std::size_t rows, std::size_t columns, double memory_bytes);
 

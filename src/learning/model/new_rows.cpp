@@ -212,12 +212,4 @@ std::vector<std::string> texts_of_column(const TrainedModel& trained, const NewR
   return texts;
 }
 
-Predictions predict_file(const TrainedModel& trained, const std::string& file, const BlockRunner& runner) {
-  return predict_rows(trained, {file}, runner);
-}
-
-std::vector<std::string> read_column(const TrainedModel& trained, const std::string& file, const std::string& column) {
-  return texts_of_column(trained, {file}, column);
-}
-
 }  // namespace stakemine::learning

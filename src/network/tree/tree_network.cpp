@@ -29,17 +29,6 @@ void TreeNetwork::cut_transfers(std::function<VirtualTime(const TreeMessage&, Me
   state_->arrival_with_cuts = std::move(arrival);
 }
 
-void TreeNetwork::fail_with_hub(std::function<VirtualTime(MessageFate&, VirtualTime, Duration)> arrival) {
-  if (!arrival) {
-    cut_transfers(nullptr);
-    return;
-  }
-  cut_transfers([this, of_hub = std::move(arrival)](const TreeMessage& message, MessageFate& fate, Duration takes) {
-    const bool is_of_hub = !message.child_is_miner && parent_of(message.child) == shape().coordinator();
-    return is_of_hub ? of_hub(fate, message.departure, takes) : later(later(message.departure, takes), fate.delay());
-  });
-}
-
 void TreeNetwork::attach(std::unique_ptr<Network> direct_links) {
   state_->attached = std::move(direct_links);
 }

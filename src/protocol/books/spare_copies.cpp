@@ -4,7 +4,6 @@
 #include "protocol/checks/recomputation.hpp"
 
 #include <algorithm>
-#include <map>
 #include <set>
 #include <vector>
 
@@ -25,33 +24,16 @@ void note_invalid_copies(RunParts& parts, RoundState& round, std::span<const std
   for (const MinerIndex miner : offenders)
     round.offences.push_back({.kind = RoundOffence::Kind::invalid_update, .holder = miner});
 
-  // Reject the invalid copies in the book, unless a majority has outvoted them already.
-  if (parts.setup.protocol.replication.take == Take::majority) return;
+  // Reject the invalid copies in the book.
   for (std::size_t update = 0; update < round.plan.size(); ++update) {
     const bool is_rejected = offenders.contains(round.plan.miner[update]) && is_invalid(update);
     if (is_rejected) parts.book.revise(round, update, {.outcome = WorkOutcome::rejected});
   }
 }
 
-// Returns the updates that agree with the chosen copy of their shards.
-std::vector<std::size_t> agreeing_copies(const RunParts& parts, const RoundState& round,
-                                         std::span<const std::size_t> chosen) {
-  std::map<std::uint64_t, std::size_t> winners;  // by first shard
-  for (const std::size_t update : chosen) winners[round.plan.shards[update].first] = update;
-  const UpdateComparison comparison{round, parts.population};
-  std::vector<std::size_t> agreeing;
-  for (std::size_t update = 0; update < round.plan.size(); ++update) {
-    const auto winner = winners.find(round.plan.shards[update].first);
-    if (winner != winners.end() && comparison.agree(update, winner->second)) agreeing.push_back(update);
-  }
-  return agreeing;
-}
-
-// Merges the copies of each miner into one update. Copies that a majority has outvoted are left out.
-DeliveredCopies merge_copies(const RunParts& parts, const RoundState& round, std::span<const std::size_t> chosen) {
+// Merges the copies of each miner into one update.
+DeliveredCopies merge_copies(const RunParts& parts, const RoundState& round) {
   DeliveredCopies copies{round.plan, round.updates};
-  if (parts.setup.protocol.replication.take == Take::majority)
-    keep_updates(copies.plan, copies.updates, agreeing_copies(parts, round, chosen));
   parts.aggregator.merge_miners(copies.plan, copies.updates);
   // A merged range is as long as all of its miner's ranges together, so it may reach beyond the last shard. Shorten and
   // shift it until it fits.
@@ -68,8 +50,7 @@ void remove_spare_copies(RunParts& parts, RoundState& round, std::span<const std
   note_invalid_copies(parts, round, chosen);
   // Keep all copies aside if validators rate them, or if the reward rule reads single updates.
   const bool is_rated = parts.setup.consensus != nullptr && parts.setup.consensus->ratings();
-  if (is_rated || parts.setup.payroll.rule->needs_single_updates())
-    round.copies.emplace(merge_copies(parts, round, chosen));
+  if (is_rated || parts.setup.payroll.rule->needs_single_updates()) round.copies.emplace(merge_copies(parts, round));
   keep_updates(round.plan, round.updates, chosen);
 }
 

@@ -12,7 +12,7 @@
 namespace stakemine::protocol {
 
 /// Removes the copies that are not chosen from the round's plan and updates. Before that, it notes invalid ones as
-/// offences, and fills RoundState::copies if pay needs them. Copies that a majority has outvoted are not rated.
+/// offences, and fills RoundState::copies if pay needs them.
 /// \param chosen at most one update for each range of shards, ascending.
 void remove_spare_copies(RunParts& parts, RoundState& round, std::span<const std::size_t> chosen);
 

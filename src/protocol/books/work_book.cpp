@@ -67,11 +67,8 @@ void WorkBook::draw_sum(const RoundState& round, const AssignmentRecord& record)
 }
 
 void WorkBook::show_to(const WorkObservers& observers) {
-  for (WorkObserver* observer : observers) {
-    auto* const record_observer = dynamic_cast<RecordObserver*>(observer);
-    if (record_observer != nullptr) observers_.push_back(record_observer);
-  }
-  is_observed_ = std::ranges::any_of(observers_, &RecordObserver::wants_assignments);
+  observers_ = observers;
+  is_observed_ = std::ranges::any_of(observers_, &WorkObserver::wants_assignments);
 }
 
 void WorkBook::enter_all(RoundState& round) {
@@ -182,8 +179,8 @@ void WorkBook::close(Round round) {
 
   // Pass the records to the scheduler, the observers and the history.
   if (scheduler_ != nullptr) scheduler_->assignments_ended(round, records_);
-  for (RecordObserver* observer : observers_) observer->round_recorded(records_, observed_sums_);
-  is_observed_ = std::ranges::any_of(observers_, &RecordObserver::wants_assignments);  // for the next round
+  for (WorkObserver* observer : observers_) observer->round_recorded(records_, observed_sums_);
+  is_observed_ = std::ranges::any_of(observers_, &WorkObserver::wants_assignments);  // for the next round
   observed_sums_.clear();
   if (wraps_at_) records_ = with_split_ranges(records_, *wraps_at_);
   if (history_ != nullptr) history_->assignments_ended(round, records_);

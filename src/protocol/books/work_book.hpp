@@ -65,7 +65,7 @@ class WorkBook {
   /// Passes a sum to the lanes and the trace, but not to the history. A ring calls it, since nobody requests its sums.
   void draw_sum(const RoundState& round, const AssignmentRecord& record);
   [[nodiscard]] bool keeps_history() const { return history_ != nullptr || scheduler_ != nullptr || is_observed_; }
-  /// From here on, each RecordObserver among these gets the records too. They must outlive this.
+  /// From here on, these observers get the records too. They must outlive this.
   void show_to(const WorkObservers& observers);
   /// From here on, the scheduler gets the records too. It must outlive this.
   void show_to(HistoryObserver& scheduler) { scheduler_ = &scheduler; }
@@ -124,7 +124,7 @@ class WorkBook {
   HistoryObserver* history_;
   HistoryObserver* scheduler_ = nullptr;
   LaneLog* lanes_ = nullptr;
-  std::vector<RecordObserver*> observers_;
+  WorkObservers observers_;
   bool is_observed_ = false;  // whether one of them wants the assignments of this round
   std::function<void(MinerIndex)> tell_rejection_ = [](MinerIndex) {};
   std::optional<std::uint64_t> wraps_at_;

@@ -38,35 +38,29 @@ namespace stakemine::protocol {
 class UpdateComparison {
  public:
   UpdateComparison(const RoundState& round, const Population& population) : round_(round), population_(population) {}
-  /// Compares the updates of another plan of the same round.
-  UpdateComparison(const RoundState& round, const Population& population, const WorkPlan& plan,
-                   const UpdateStore& updates)
-      : round_(round), population_(population), plan_(plan), updates_(updates) {}
 
   [[nodiscard]] bool agree(std::size_t a, std::size_t b) const {
     if (a == b) return true;
-    const bool has_numbers = !updates_.row(a).empty();
-    if (has_numbers) return equal_bits(updates_.row(a), updates_.row(b)) && is_valid(a);
+    const bool has_numbers = !round_.updates.row(a).empty();
+    if (has_numbers) return equal_bits(round_.updates.row(a), round_.updates.row(b)) && is_valid(a);
     if (is_honest(a) || is_honest(b)) return is_honest(a) && is_honest(b);
-    return forge_alike(population_, plan_.miner[a], plan_.miner[b]);
+    return forge_alike(population_, round_.plan.miner[a], round_.plan.miner[b]);
   }
   [[nodiscard]] bool is_valid(std::size_t update) const {
-    if (!updates_.row(update).empty()) return is_valid_update(updates_.row(update));
+    if (!round_.updates.row(update).empty()) return is_valid_update(round_.updates.row(update));
     if (is_honest(update)) return true;
-    const PopulationGroup& group = population_.groups[population_.group[plan_.miner[update]]];
+    const PopulationGroup& group = population_.groups[population_.group[round_.plan.miner[update]]];
     return group.forgery.is_valid;
   }
   /// Whether the update's miner is honest, or is an attacker that behaves honestly in this round.
   [[nodiscard]] bool is_honest(std::size_t update) const {
-    const MinerIndex miner = plan_.miner[update];
+    const MinerIndex miner = round_.plan.miner[update];
     return population_.behavior(miner).is_honest() || round_.is_paused_attacker(miner);
   }
 
  private:
   const RoundState& round_;
   const Population& population_;
-  const WorkPlan& plan_ = round_.plan;
-  const UpdateStore& updates_ = round_.updates;
 };
 
 /// Recomputes updates to find out whether they are correct. Audits use it, and so do the metrics that count the wrong

@@ -18,7 +18,7 @@ class AssignWork final : public RoundStage {
  public:
   static constexpr Metric kMetrics[] = {
       {"shards", "shards", Combine::sum, MetricGroup::work, Shown::always},
-      {"participants", "miners", Combine::sum, MetricGroup::work, Shown::always, "", "participants",
+      {"participants", "miners", Combine::sum, MetricGroup::work, Shown::always, "participants",
        "Miners that got work."},
       {"mismatch_s", "s", Combine::sum, MetricGroup::other},
       {"rounding_s", "s", Combine::sum, MetricGroup::other},

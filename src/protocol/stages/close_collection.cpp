@@ -3,29 +3,20 @@
 
 #include "core/tie_rank.hpp"
 #include "protocol/books/spare_copies.hpp"
-#include "protocol/checks/recomputation.hpp"
 #include "protocol/grouped_updates.hpp"
 #include "protocol/shared_metrics.hpp"
-#include "protocol/stages/take_majority.hpp"
 
 #include <algorithm>
 
 namespace stakemine::protocol {
 
 std::optional<Request> CloseCollection::begin(RoundState& round, engine::Context& context) {
-  const ReplicationConfig& replication = parts_.setup.protocol.replication;
-  const bool is_replicated = replication.copies > 1;
-  const bool takes_first = replication.take == Take::first;
+  const bool is_replicated = parts_.setup.protocol.replication.copies > 1;
   round.accepted_work.resize(parts_.population.size());
 
   // Turns updates into what the aggregation rule will get: one result for each range, merged by miner.
   const auto prepare_for_rule = [&](WorkPlan& plan, UpdateStore& updates) {
-    if (is_replicated && takes_first) {
-      keep_updates(plan, updates, first_copies(round, plan));
-    } else if (is_replicated) {
-      const UpdateComparison comparison{round, parts_.population, plan, updates};
-      keep_updates(plan, updates, majority_copies(plan, comparison, replication.copies));
-    }
+    if (is_replicated) keep_updates(plan, updates, first_copies(round, plan));
     parts_.aggregator.merge_miners(plan, updates);
   };
   parts_.aggregator.weigh_by_reports(round);
@@ -35,8 +26,6 @@ std::optional<Request> CloseCollection::begin(RoundState& round, engine::Context
   RoundAggregator::Select prepare_trial;
   if (!round.one_update_per_miner) prepare_trial = prepare_for_rule;
   parts_.aggregator.apply_attacks(round, /*first_update=*/0, runner_of(context), prepare_trial);
-
-  if (!takes_first) return std::nullopt;  // The stage TakeMajority chooses among the copies.
 
   // Accept the first copy of each range.
   if (is_replicated) remove_spare_copies(parts_, round, first_copies(round, round.plan));

@@ -102,7 +102,6 @@ std::optional<Request> RecordRound::begin(RoundState& round, engine::Context& co
   if (const std::optional<double> latency_s = record.metrics[kCommitLatencyS]) commit_latencies_s_.add(*latency_s);
   round.finished = round.number;
   history_.add(record);
-  if (!parts_.setup.observers.empty()) fill_old_members(record);
   for (RoundObserver* observer : parts_.setup.observers) observer->round_finished(record);
   return std::nullopt;
 }

@@ -44,7 +44,7 @@ void check_stop_column(const RunParts& parts, const std::string& column) {
 StopWhen::StopWhen(RunParts& parts)
     : parts_(parts), condition_(parts.setup.stop_when.value_or(config::Condition{})), evaluation_(parts) {
   if (condition_.figure == "round") return;  // The round's number is no metric, and always exists.
-  const auto is_wanted = [&](const Metric& metric) { return metric.is_named(condition_.figure); };
+  const auto is_wanted = [&](const Metric& metric) { return metric.name == condition_.figure; };
   const bool is_built_in = std::ranges::any_of(round_metrics(), is_wanted);
   if (!is_built_in) {
     // Accept any other name if a user's own work can set columns. Their names are not known before the run.

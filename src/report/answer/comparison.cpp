@@ -3,7 +3,6 @@
 
 #include "stakemine/config/changes.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/report/answer.hpp"
 #include "stakemine/report/difference.hpp"
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/wording.hpp"
@@ -14,11 +13,10 @@
 #include "report/answer/findings_of.hpp"
 #include "report/answer/key_columns.hpp"
 #include "report/answer/run_topics.hpp"
-#include "report/store/old_formats.hpp"
-#include "study/judge/figure_estimate.hpp"
 #include "report/store/implied_defaults.hpp"
 #include "report/store/old_formats.hpp"
 #include "report/text/judgement_words.hpp"
+#include "study/judge/figure_estimate.hpp"
 #include "study/judge/useful_work.hpp"
 
 #include <algorithm>
@@ -330,10 +328,6 @@ Findings findings_of(const std::vector<StoredRun>& runs, const std::vector<std::
   findings.add("runs", FindingRank::answer,
                are_same ? "These runs are the same: every event in them is equal." : best_of_runs(runs, groups, rows));
   return findings;
-}
-
-Answer answer_of(const std::vector<StoredRun>& runs, const std::vector<std::string>& names) {
-  return findings_of(runs, names).answer();
 }
 
 }  // namespace stakemine::report

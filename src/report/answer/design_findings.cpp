@@ -227,7 +227,6 @@ class DesignFindings {
       if (check.slower.runs.empty())
         basis("margin", say("Its time limit was not tested {}.", study::kOnSlowerHardware));
       if (check.ruling == study::Ruling::no_margin) basis("margin", "Allow longer time limits.");
-      findings_.keep("margin", FindingRank::basis, text_of(check));
     }
     for (const study::DesignCheck& other : study_->result.checks)
       if (&other != of_chosen)

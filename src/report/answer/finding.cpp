@@ -3,7 +3,6 @@
 
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/core/assert.hpp"
-#include "stakemine/report/answer.hpp"
 #include "stakemine/report/json_members.hpp"
 
 #include "experiment/summary/warning_kinds.hpp"
@@ -212,23 +211,9 @@ void Findings::answer_without_verdict(std::string_view topic, Clause key_figures
     all_.insert(all_.begin(), {std::string{topic}, FindingRank::answer, std::move(key_figures)});
 }
 
-void Findings::add_superseded_answer(std::string_view topic, std::string_view label, Clause clause) {
-  add({std::string{topic}, FindingRank::answer, std::move(clause)}, Verbosity::verbose, label);
-  only_stored_.push_back(std::move(all_.back()));
-  all_.pop_back();
-}
-
 void Findings::lead_answer_with(std::string_view topic) {
   std::ranges::stable_partition(
       all_, [&](const Finding& finding) { return finding.rank == FindingRank::answer && finding.topic == topic; });
-}
-
-void Findings::keep(std::string_view topic, FindingRank rank, Clause clause, std::string kind) {
-  const auto has_it = [&](const Finding& finding) {
-    return finding.topic == topic && (rank != FindingRank::card || finding.rank == rank);
-  };
-  if (!clause.empty() && std::ranges::none_of(all_, has_it) && std::ranges::none_of(only_stored_, has_it))
-    only_stored_.push_back({std::string{topic}, rank, std::move(clause), std::move(kind)});
 }
 
 std::vector<std::string> Findings::texts(std::initializer_list<FindingRank> ranks) const {
@@ -316,7 +301,6 @@ void Findings::write(config::JsonWriter& json) const {
   JsonMembers members{json};
   std::vector<Finding> ordered = all_;
   std::ranges::stable_partition(ordered, [](const Finding& finding) { return finding.rank == FindingRank::answer; });
-  ordered.insert(ordered.end(), only_stored_.begin(), only_stored_.end());
   json.begin_array();
   for (const Finding& finding : ordered) {
     json.begin_object();
@@ -332,7 +316,6 @@ void Findings::write(config::JsonWriter& json) const {
       json.key("values");
       json.value(finding.values);
     }
-    if (&finding >= ordered.data() + all_.size()) members.flag("shown", false);
     json.end_object();
   }
   json.end_array();

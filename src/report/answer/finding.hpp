@@ -28,8 +28,6 @@ class JsonWriter;
 
 namespace stakemine::report {
 
-struct Answer;
-
 /// A stored number that a clause shows.
 struct ShownFigure {
   std::string text;  ///< as in the clause
@@ -204,12 +202,8 @@ class Findings {
   void add_card(std::string_view topic, std::string_view label, const Clause& value, const Clause& note);
   /// Makes this the answer, unless the result has a verdict. It repeats the key figures, so it is no part.
   void answer_without_verdict(std::string_view topic, Clause key_figures);
-  /// Adds a verdict that a later one replaces. It keeps its rank in findings.json, and is a row of `--verbose`.
-  void add_superseded_answer(std::string_view topic, std::string_view label, Clause clause);
   /// Makes the verdict with this topic the first one of the answer and of findings.json. It is drawn in its old place.
   void lead_answer_with(std::string_view topic);
-  /// Adds a record that is only stored, unless the result has this topic already. A card needs a card of its topic.
-  void keep(std::string_view topic, FindingRank rank, Clause clause, std::string kind = {});
 
   [[nodiscard]] const std::string& title() const { return title_; }
   [[nodiscard]] const std::vector<ResultPart>& parts() const { return parts_; }
@@ -219,7 +213,7 @@ class Findings {
   /// Its text has the verdicts, and its basis the warnings and footnotes.
   [[nodiscard]] Answer answer() const;
 
-  /// Writes a list with an object for each finding, the answer first. Those that are only stored come last.
+  /// Writes a list with an object for each finding, the answer first.
   void write(config::JsonWriter& json) const;
   /// Writes findings.json.
   void write_file(std::ostream& out) const;
@@ -231,7 +225,6 @@ class Findings {
   std::string title_;
   std::vector<ResultPart> parts_;
   std::vector<Finding> all_;
-  std::vector<Finding> only_stored_;
   std::map<CellNumber, std::string> cells_;  // A verdict quotes a number as its table has it.
 };
 

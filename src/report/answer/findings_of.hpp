@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The findings of each kind of result. answer_of() of answer.hpp selects its sentences from them.
+/// The findings of each kind of result. This folder has one file for each kind.
 #pragma once
 
 #include "report/answer/finding.hpp"

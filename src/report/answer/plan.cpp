@@ -130,8 +130,9 @@ class PlanFindings {
     if (!attempt.mean) return "a run has no " + paths_.front();
     if (attempt.misses_stop) return "misses stop_when";
     if (attempt.loses_too_much) return "too little useful work";
-    for (const study::PlanRun& run : attempt.runs)
-      if (!attempt.meets && !study::has_worked(run.outcome)) return std::string{outcome_words(run.outcome)};
+    for (const study::RunView& run : design_of(goal_, attempt).runs)
+      if (!attempt.meets && !study::has_worked(run.judgement.outcome))
+        return std::string{outcome_words(run.judgement.outcome)};
     return {};
   }
 
@@ -282,14 +283,6 @@ class PlanFindings {
 
 Findings findings_of(const PlanReport& report) {
   return PlanFindings{report}.find();
-}
-
-Answer answer_of(const PlanReport& report) {
-  return findings_of(report).answer();
-}
-
-std::string plan_table(const PlanReport& report) {
-  return first_table_text(findings_of(report));
 }
 
 }  // namespace stakemine::report

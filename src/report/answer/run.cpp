@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/report/answer.hpp"
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/wording.hpp"
 
@@ -8,7 +7,6 @@
 #include "report/answer/findings_of.hpp"
 #include "report/answer/key_columns.hpp"
 #include "report/answer/run_topics.hpp"
-#include "report/compat/figure_topics.hpp"
 #include "report/store/summary_pointer.hpp"
 #include "report/text/judgement_words.hpp"
 #include "study/judge/figure_estimate.hpp"
@@ -85,7 +83,7 @@ Clause add_key_rows(const JudgedRun& run, const RowRuns& row, Findings& findings
   for (const std::string& path : paths) {
     const bool counts_shards = path == "lost_share" && std::ranges::count(paths, "lost_work_share") > 0;
     const std::string label = counts_shards ? kLostShardsLabel : figure_of(path).label;
-    const std::string topic = topic_of_key_figure(path);
+    const std::string_view topic = experiment::topic_of_key_figure(path);
     Clause value = run.at(path).empty() ? "not finite" : run.at(path);
     value.text = with_currency(value.text, path, run.summary.currency);
     findings.add_card(topic, label, value, note_of_key_figure(run, path));
@@ -210,17 +208,6 @@ Findings findings_of(const experiment::RunResult& result, const std::string& rea
   add_captions_of_page(run, findings);
   findings.add(kRoundsTopic, FindingRank::line, rounds_row(run) += real_time);
   return findings;
-}
-
-Answer answer_of(const experiment::RunResult& result) {
-  return findings_of(result).answer();
-}
-
-std::vector<std::string> describe(const experiment::RunResult& result) {
-  const Findings findings = findings_of(result);
-  std::vector<std::string> rows = findings.texts({FindingRank::answer, FindingRank::warning, FindingRank::story});
-  rows.push_back(fmt::format("{}; rounds {}", findings.title(), findings.all().back().clause.text));
-  return rows;
 }
 
 }  // namespace stakemine::report

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Makes the second half of a scaling study's result: its bottleneck, and the changes that were simulated.
 #include "stakemine/report/advice.hpp"
-#include "stakemine/report/answer.hpp"
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/wording.hpp"
 
@@ -109,7 +108,7 @@ ResultTable advice_table(const ScaleReport& report, std::span<const SizedRemedy>
     return check.idle_share && check.idle_share->after > 0 ? format_result("work/idle_share", check.idle_share->after) : "";
   });
   add(with_currency("cost", "cost/total", report.currency), [](const study::Remedy& one) {
-    return before_and_after("cost/total", one.mean_round_s ? one.mean_cost : one.cost) += one.check && one.check->lacks_price ? " + machines" : "";
+    return before_and_after("cost/total", one.check ? one.check->cost : one.cost) += one.check && one.check->lacks_price ? " + machines" : "";
   });
   std::set<std::string> harmed;
   for (const SizedRemedy& row : rows)
@@ -252,10 +251,6 @@ Findings with_advice(const ScaleReport& report, Findings findings, const std::st
 
 Findings findings_of(const ScaleReport& report) {
   return with_advice(report, curve_findings(report));
-}
-
-Answer answer_of(const ScaleReport& report) {
-  return findings_of(report).answer();
 }
 
 }  // namespace stakemine::report

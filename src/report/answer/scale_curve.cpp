@@ -433,7 +433,7 @@ Findings curve_findings(const ScaleReport& report, CurveStage stage) {
         std::ranges::none_of(sizes, [&](const ScaleSize& size) { return size.mean(column).has_value(); }))
       findings.add_warning("missing_metric", fmt::format("no run has a finite value of `{}`", column));
   if (report.search.decision != nullptr) {
-    findings.add_superseded_answer("curve", "as written", CurveVerdict{report, sizes, stage}.text());
+    findings.add("curve", FindingRank::detail, CurveVerdict{report, sizes, stage}.text(), "as written");
   } else if (stage == CurveStage::tested || !awaits_decision(report)) {
     findings.add("curve", answer, CurveVerdict{report, sizes, stage}.text());
   }

@@ -5,6 +5,7 @@
 #include "stakemine/report/manifest.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "core/shell_command.hpp"
 #include "report/answer/change_names.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/decision_effects.hpp"

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/condition.hpp"
-#include "stakemine/report/answer.hpp"
 #include "stakemine/report/wording.hpp"
 
 #include "experiment/summary/warning_kinds.hpp"
@@ -271,10 +270,6 @@ Findings findings_of(const StressReport& report) {
   add_stress_warnings(report, findings);
   findings.add("invariants", answer, stress_verdict(report));
   return findings;
-}
-
-Answer answer_of(const StressReport& report) {
-  return findings_of(report).answer();
 }
 
 }  // namespace stakemine::report

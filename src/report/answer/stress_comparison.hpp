@@ -3,7 +3,6 @@
 #pragma once
 
 #include "stakemine/config/value.hpp"
-#include "stakemine/report/answer.hpp"
 
 #include "report/answer/finding.hpp"
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The result of a sweep without a goal.
-#include "stakemine/report/answer.hpp"
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/choice.hpp"
@@ -305,15 +304,6 @@ class SweepFindings {
 
 Findings findings_of(const SweepReport& report) {
   return report.sweep->sweep_config().has_goal() ? findings_of(designs_of_sweep(report)) : SweepFindings{report}.find();
-}
-
-Answer answer_of(const SweepReport& report) {
-  return findings_of(report).answer();
-}
-
-std::string sweep_table(const SweepReport& report, std::size_t most) {
-  if (report.sweep->sweep_config().has_goal()) return first_table_text(findings_of(report));
-  return table_text(SweepFindings{report}.table_of_cells(most, FindingRank::detail));
 }
 
 }  // namespace stakemine::report

@@ -8,7 +8,7 @@
 #include "config/table/slurm_rows.hpp"
 #include "config/table/split_time.hpp"
 #include "config/table/task_times.hpp"
-#include "core/shell_words.hpp"
+#include "core/shell_command.hpp"
 #include "network/outage/trace_table.hpp"
 #include "network/outage/trace_words.hpp"
 #include "report/inspect/inventory.hpp"
@@ -261,7 +261,7 @@ std::string guess_in_words(FileKind kind) {
 
 std::string other_kind_in_words(FileKind kind, const InspectOptions& options) {
   const KindOfFile& row = *std::ranges::find(kKindsOfFiles, kind, &KindOfFile::kind);
-  return fmt::format("It may also be {}: {}", row.words, shell_words(command_to_inspect(options, row.name)));
+  return fmt::format("It may also be {}: {}", row.words, shell_command(command_to_inspect(options, row.name)));
 }
 
 std::vector<FittingKind> fitting_kinds(const InspectOptions& options) {

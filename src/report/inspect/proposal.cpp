@@ -15,7 +15,7 @@
 #include "config/table/split_time.hpp"
 #include "config/table/written_number.hpp"
 #include "core/printable.hpp"
-#include "core/shell_words.hpp"
+#include "core/shell_command.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -123,7 +123,7 @@ void ask_for_column(const config::TableReader& table, const InspectOptions& opti
   std::vector<std::string> words = command_to_inspect(options, kind);
   words.insert(words.end(), {"--column", likely ? table.header()[*likely] : "NAME"});
   throw UserError(fmt::format("{}: {}; choose one of {}, as in: {}", options.file, cause,
-                              printable(quoted_list(names, kShownColumns)), shell_words(words)));
+                              printable(quoted_list(names, kShownColumns)), shell_command(words)));
 }
 
 // Times since 1970 tell their unit by their size. Other traces hardly last longer than a month.

@@ -93,7 +93,7 @@ void restore_limit_search(const std::filesystem::path& folder, ScaleReport& repo
   const std::string file = (folder / kAdviceName).string();
   if (report.search.sizes.empty() || !path_exists(file) || !path_exists(folder / "limits.csv")) return;
   const config::Value::Array advice = stored_objects(file);
-  report.is_complete = report.whole = report.simulator.records.size() == report.simulator.trials.size();
+  report.is_complete = report.simulator.records.size() == report.simulator.trials.size();
   report.limits = stored_limit_gains(folder / "limits.csv");
   report.search.decision = nullptr;
   report.search.decided = report.search.with_hardware = std::nullopt;

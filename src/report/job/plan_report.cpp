@@ -11,11 +11,12 @@
 
 #include "core/did_you_mean.hpp"
 #include "report/answer/choice.hpp"
+#include "report/answer/findings_of.hpp"
 #include "report/answer/goal.hpp"
-#include "report/compat/stored_findings.hpp"
 #include "report/job/conclusions.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/store/work_metric_path.hpp"
+#include "study/judge/field_goal.hpp"
 #include "study/old_formats.hpp"
 
 #include <functional>
@@ -27,16 +28,18 @@ namespace {
 
 void write_plan_csv(std::ostream& out, const PlanReport& report) {
   CsvWriter csv{out};
+  const study::RecordLayout layout = study::goal_of_plan(report.plan, report.condition).layout;
   const std::size_t further = report.plan.further_conditions.size();
   for (const char* name : {"value", "seed", "figure", "mean", "meets", "failure", "lost_share"}) csv.cell(name);
   for (std::size_t i = 0; i < further; ++i) csv.cell(fmt::format("figure_{}", i + 2));
   csv.end_row();
   // An early run belongs to no attempt, so it has neither a mean nor a verdict.
-  const auto write_row = [&](double value, std::uint64_t repetition, const study::PlanRun& run,
+  const auto write_row = [&](double value, std::uint64_t repetition, const study::TrialRecord& record,
                              const study::PlanAttempt* attempt) {
+    const study::RunView run = layout.view(record);
     csv.cell(value);
     csv.cell(report.plan.first_seed + repetition);
-    csv.cell(run.figure);
+    csv.cell(run.values.front());
     csv.cell(attempt != nullptr ? attempt->mean : std::nullopt);
     if (attempt != nullptr) {
       csv.cell(attempt->meets ? 1 : 0);
@@ -44,9 +47,8 @@ void write_plan_csv(std::ostream& out, const PlanReport& report) {
       csv.cell("");
     }
     csv.cell(run.failure);
-    csv.cell(run.lost_share);
-    for (std::size_t i = 0; i < further; ++i)
-      csv.cell(i < run.further_figures.size() ? run.further_figures[i] : std::nullopt);
+    csv.cell(run.judgement.lost_share);
+    for (std::size_t i = 0; i < further; ++i) csv.cell(run.values[i + 1]);
     csv.end_row();
   };
   for (const study::PlanAttempt& attempt : report.result.attempts)
@@ -87,7 +89,7 @@ void write_plan_summary(config::JsonWriter& json, const PlanReport& report) {
   members.text("require", report.plan.require);
   if (report.plan.also_require) members.texts("also_require", *report.plan.also_require);
   members.count("seeds", report.plan.seeds);
-  members.text("answer", answer_of(report).text);
+  members.text("answer", findings_of(report).answer().text);
   json.end_object();
 }
 
@@ -137,7 +139,7 @@ void write_plan_files(const StudyDirectory& directory, const PlanReport& report,
   files.write("config.json", [&](std::ostream& out) { out << resolved_config; });
   files.write("plan.csv", write_plan_csv, report);
   files.write_json("summary.json", [&](config::JsonWriter& json) { write_plan_summary(json, report); });
-  files.write(kFindingsName, [&](std::ostream& out) { stored_findings(report).write_file(out); });
+  files.write(kFindingsName, [&](std::ostream& out) { findings_of(report).write_file(out); });
   files.conclude([&](std::ostream& out) { render_plan_page(out, report, resolved_config, manifest); });
 }
 

@@ -8,8 +8,8 @@
 #include "stakemine/report/tables.hpp"
 #include "stakemine/tasks/shard_code.hpp"
 
+#include "report/answer/findings_of.hpp"
 #include "report/answer/rules.hpp"
-#include "report/compat/stored_findings.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/store/graph_files.hpp"
 #include "report/store/waits_file.hpp"
@@ -62,7 +62,7 @@ void RunDirectory::write(const experiment::RunResult& result, std::string_view r
     files.emplace_back("baselines.csv", [&](std::ostream& out) { write_baselines_csv(out, *result.summary.attack); });
   files.emplace_back(kAdviceName,
                      [&](std::ostream& out) { write_advice_json(out, compare_rules(result.summary).advice); });
-  files.emplace_back(kFindingsName, [&](std::ostream& out) { stored_findings(result).write_file(out); });
+  files.emplace_back(kFindingsName, [&](std::ostream& out) { findings_of(result).write_file(out); });
   if (result.model)
     files.emplace_back("model.json", [&](std::ostream& out) { learning::write_trained_model(out, *result.model); });
   if (result.work)

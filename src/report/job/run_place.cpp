@@ -13,6 +13,7 @@
 
 #include "core/normal_path.hpp"
 #include "core/python_code.hpp"
+#include "core/shell_command.hpp"
 #include "experiment/config/data_audience.hpp"
 #include "experiment/config/identity_text.hpp"
 #include "experiment/config/old_formats.hpp"
@@ -75,7 +76,6 @@ bool is_run_of(const StoredRun& stored, const experiment::ExperimentConfig& conf
   const std::vector<ConfigDifference> bound = config_differences({&unbound, &now});
   const bool has_old_defaults = experiment::had_old_defaults(stored.manifest.results_version);
   return std::ranges::all_of(config_differences({&before, &now}), [&](const ConfigDifference& field) {
-    if (field.pointer == "/task/model/checksum") return is_older_module_checksum(field.values[0], field.values[1]);
     if (has_old_defaults && experiment::has_new_default(field.pointer) && !experiment::is_written(config, field.pointer))
       return true;
     const auto is_moved = [&](const config::NamedFile& input) { return is_moved_input(field, input); };

@@ -88,17 +88,6 @@ Advice advice_for(std::uint64_t nodes, const study::Remedy& remedy) {
 
 }  // namespace
 
-std::vector<study::LimitGain> named_gains(const std::vector<study::Gain>& gains) {
-  std::vector<study::LimitGain> named;
-  for (const study::Gain& gain : gains)
-    named.push_back({std::string{study::name_of(gain.limit)}, {gain.factor, gain.interval}});
-  return named;
-}
-
-void write_gains_csv(std::ostream& out, const std::vector<study::Gain>& gains) {
-  write_limit_rows(out, named_gains(gains));
-}
-
 void write_limits_csv(std::ostream& out, const ScaleReport& report) {
   std::vector<study::LimitGain> rows = report.limits;
   if (!report.search.sizes.empty())

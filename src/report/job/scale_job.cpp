@@ -28,7 +28,7 @@
 #include "study/batch/study_ranks.hpp"
 #include "study/old_formats.hpp"
 #include "study/runs/random_draws.hpp"
-#include "study/scale/search_with_progress.hpp"
+#include "study/scale/evaluate/progress.hpp"
 #include "tasks/own/own_work_task.hpp"
 
 #include <algorithm>
@@ -167,7 +167,7 @@ ScaleReport examine_curve(const study::ScaleStudy& study, study::Journal& journa
   };
   show_progress(options, {.what = "", .share = 0, .begins_part = true});
   show({}, 0);
-  study::LimitSearch search = study::search_with_progress(study, journal, trials, show);
+  study::LimitSearch search = study::search_limits(study, journal, trials, show);
   // The parts of an interrupted search may not have seen the last runs. A study without any result has no search.
   if (!search.is_complete() || !study::has_limit_search(journal.records()))
     return make_scale_report(study, journal.records());

@@ -14,9 +14,9 @@
 #include "experiment/summary/assumed_values.hpp"
 #include "experiment/summary/long_shards.hpp"
 #include "report/answer/assumed_work.hpp"
+#include "report/answer/findings_of.hpp"
 #include "report/answer/missed_faults.hpp"
 #include "report/answer/scale_curve.hpp"
-#include "report/compat/stored_findings.hpp"
 #include "report/job/conclusions.hpp"
 #include "report/job/searched_scale.hpp"
 #include "study/runs/scale_record.hpp"
@@ -288,12 +288,8 @@ ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> 
   const auto is_needed = [&](const TrialRecord& record) { return record.trial < needed; };
   const bool has_trials = std::cmp_equal(std::ranges::count_if(records, is_needed), needed);
   report.is_complete = is_only_grid || (has_trials && report.search.is_complete());
-  report.whole = report.is_complete;
-  report.gains = study::gains_without_limits(study, records);
-  report.limits = named_gains(report.gains);
+  report.limits = study::gains_without_limits(study, records);
   const experiment::ExperimentConfig largest_config = study::base_of_size(study, study.sizes().back());
-  for (std::size_t i = 0; i < report.gains.size(); ++i)
-    report.limits[i].set = study::changes_without(report.gains[i].limit, largest_config);
   report.is_asynchronous = largest_config.protocol.is_asynchronous();
   for (std::uint64_t cell = 0; cell < study.grid_cells(); cell += study.threads().size())
     report.places.push_back(spread_of_nodes(study.base(), study.config(cell)));
@@ -448,7 +444,7 @@ void write_scale_files(const StudyDirectory& directory, const ScaleStudy& study,
   files.write("summary.csv", write_summary_csv, report.network);
   files.write("limits.csv", write_limits_csv, report);
   for (NamedHash& file : write_scale_advice(directory, study, report.search)) whole.files.push_back(std::move(file));
-  files.write(kFindingsName, [&](std::ostream& out) { stored_findings(report).write_file(out); });
+  files.write(kFindingsName, [&](std::ostream& out) { findings_of(report).write_file(out); });
   files.write("fits.csv", write_scale_fits_csv, report.fits);
   files.write("times.csv", write_times_csv, report.simulator);
   files.write("times_summary.csv", write_summary_csv, report.simulator);

@@ -2,12 +2,11 @@
 #include "report/job/sizing_report.hpp"
 
 #include "stakemine/config/changes.hpp"
-#include "stakemine/report/answer.hpp"
 #include "stakemine/report/csv_writer.hpp"
 #include "stakemine/report/metrics.hpp"
 
+#include "report/answer/findings_of.hpp"
 #include "report/answer/goal.hpp"
-#include "report/compat/stored_findings.hpp"
 #include "report/job/conclusions.hpp"
 #include "report/job/stored_base.hpp"
 #include "report/page_data/design_page.hpp"
@@ -162,7 +161,7 @@ std::map<std::string, double> goal_figures_of(const study::Goal& goal, const stu
 
 void write_sizing_files(const StudyDirectory& directory, const DesignStudy& designs, Manifest manifest) {
   const study::Sweep& sweep = *designs.sweep;
-  const Findings findings = stored_findings(designs);
+  const Findings findings = findings_of(designs);
   const StudyFiles files{directory, manifest};
   files.write_json("plan.json",
                    [&](config::JsonWriter& json) { study::write_sweep_config(sweep.sweep_config(), json); });

@@ -19,6 +19,7 @@
 #include "config/opening_old_study.hpp"
 #include "config/own_json.hpp"
 #include "config/parameter_units.hpp"
+#include "core/shell_command.hpp"
 #include "core/text_stream.hpp"
 #include "experiment/config/old_formats.hpp"
 #include "report/job/conclusions.hpp"

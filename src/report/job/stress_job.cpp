@@ -16,6 +16,7 @@
 #include "core/platform/crash_catcher.hpp"
 #include "core/platform/thread_room.hpp"
 #include "core/printable.hpp"
+#include "core/shell_command.hpp"
 #include "core/text_stream.hpp"
 #include "engine/thread_limits.hpp"
 #include "experiment/config/config_notes.hpp"
@@ -23,7 +24,7 @@
 #include "experiment/run/wall_run.hpp"
 #include "experiment/summary/default_notes.hpp"
 #include "experiment/summary/input_notes.hpp"
-#include "report/compat/stored_findings.hpp"
+#include "report/answer/findings_of.hpp"
 #include "report/job/stress_limits.hpp"
 #include "report/job/stress_repetitions.hpp"
 #include "report/store/history_file.hpp"
@@ -233,7 +234,7 @@ void write_stress_files(const RunDirectory& directory, const StressJobResult& re
     for (const auto& [round, record] : failed.history) history.assignments_ended(round, {&record, 1});
     if (!failed.history.empty()) write("history.csv", [&](std::ostream& out) { history.write(out); });
   }
-  write(kFindingsName, [&](std::ostream& out) { stored_findings(result.report).write_file(out); });
+  write(kFindingsName, [&](std::ostream& out) { findings_of(result.report).write_file(out); });
   write("manifest.json", [&](std::ostream& out) { write_manifest(out, whole); });
   write("report.html",
         [&](std::ostream& out) { render_stress_page(out, result.report, result.config, result.manifest); });
@@ -421,12 +422,6 @@ StressJobResult StressJob::run(const std::stop_token& stop) {
   state.run_tests(stop);
   state.finish();
   return std::move(result);
-}
-
-std::string stress_table_legend() {
-  return plural(platform::usable_cores(), "core") +
-         "; \"-\": not measured; p50, p99: real time until the engine delivers a message;\n"
-         "deepest: most messages in a mailbox; moves: of actors between threads\n";
 }
 
 std::string stress_conclusion(const StressReport& report) {

@@ -2,7 +2,6 @@
 #include "stakemine/report/stress_report.hpp"
 
 #include "stakemine/config/json_writer.hpp"
-#include "stakemine/report/answer.hpp"
 #include "stakemine/report/csv_writer.hpp"
 #include "stakemine/report/json_members.hpp"
 #include "stakemine/report/wording.hpp"
@@ -27,12 +26,6 @@ using config::JsonWriter;
 using stress::kQuantiles;
 using stress::StressCell;
 
-constexpr const char* kNotMeasured = "-";
-
-std::string rounded(double number) {
-  return format_count(static_cast<std::uint64_t>(std::llround(number)));
-}
-
 void write_outcomes(PageMembers& members, const std::vector<stress::Outcome>& outcomes) {
   members.objects("invariants", outcomes, [&](const stress::Outcome& outcome) {
     members.text("name", stress::invariant_name(outcome.invariant));
@@ -55,22 +48,6 @@ void write_bounds(JsonMembers& members, const stress::BoundFigures& bounds) {
 std::array<std::optional<double>, 2> spread_of(const std::vector<double>& values) {
   if (values.empty()) return {};
   return {std::ranges::min(values), std::ranges::max(values)};
-}
-
-// Two lines below that of the cell, in its columns.
-std::string spread_lines(const StressCell& cell) {
-  if (cell.repetitions.size() < 2) return {};
-  std::string lines;
-  for (const std::size_t end : {0U, 1U}) {
-    const auto latency = [&](std::size_t quantile) {
-      const std::optional<double> value = spread_of(repeated_latencies_s(cell, quantile)).at(end);
-      return value ? format_duration(*value) : std::string{kNotMeasured};
-    };
-    lines += fmt::format("{:>31} {:>13} {:>9} {:>9} {:>9}\n",
-                         fmt::format("{} of {}", end == 0 ? "least" : "most", cell.repetitions.size()),
-                         rounded(*spread_of(repeated_rates(cell)).at(end)), latency(0), latency(2), latency(4));
-  }
-  return lines;
 }
 
 void write_cell(PageMembers& members, const StressCell& cell) {
@@ -181,22 +158,6 @@ std::vector<stress::Outcome> sum_of_outcomes(std::span<const StressCell> cells) 
     }
   }
   return sums;
-}
-
-std::string stress_table_head() {
-  return fmt::format("{:>9} {:>7} {:>13} {:>13} {:>9} {:>9} {:>9} {:>9} {:>8}  {}\n", "nodes", "threads", "messages",
-                     "messages/s", "p50", "p99", "p99.99", "deepest", "moves", "invariants");
-}
-
-std::string stress_table_line(const StressCell& cell) {
-  const auto latency = [&](std::size_t quantile) {
-    return cell.latencies > 0 ? format_duration(cell.corrected_s[quantile]) : std::string{kNotMeasured};
-  };
-  return fmt::format("{:>9} {:>7} {:>13} {:>13} {:>9} {:>9} {:>9} {:>9} {:>8}  {}\n", format_count(cell.nodes),
-                     cell.threads, format_count(cell.messages), rounded(cell.messages_a_second), latency(0), latency(2),
-                     latency(4), cell.deepest() ? format_count(*cell.deepest()) : kNotMeasured,
-                     cell.moves ? format_count(*cell.moves) : kNotMeasured, state_of_cell(cell)) +
-         spread_lines(cell);
 }
 
 std::vector<std::string> describe_outcomes(const StressReport& report) {

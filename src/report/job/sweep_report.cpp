@@ -9,13 +9,14 @@
 #include "stakemine/report/wording.hpp"
 
 #include "core/normal_path.hpp"
-#include "report/compat/stored_findings.hpp"
+#include "core/shell_command.hpp"
+#include "report/answer/findings_of.hpp"
 #include "report/job/conclusions.hpp"
 #include "report/job/stored_base.hpp"
 #include "report/job/sweep_advice.hpp"
 #include "report/page_data/learning_curves.hpp"
-#include "study/judge/figure_estimate.hpp"
 #include "report/store/program_name.hpp"
+#include "study/judge/figure_estimate.hpp"
 #include "study/judge/sweep_check.hpp"
 #include "study/runs/run_view.hpp"
 
@@ -63,7 +64,7 @@ SweepReport report_without_summaries(const Sweep& sweep, std::vector<std::string
   result.records = std::move(records);
   for (study::TrialRecord& record : result.records) report.curves.push_back(take_curve(record.values));
   result.baseline = sweep.baseline_cell();
-  report.whole = report.is_complete = result.records.size() == result.trials.size();
+  report.is_complete = result.records.size() == result.trials.size();
   return report;
 }
 
@@ -147,7 +148,7 @@ void write_sweep_files(const StudyDirectory& directory, const SweepReport& repor
     directory.remove(advice_base_name(1));
   }
   files.write(kAdviceName, write_advice_json, advice);
-  files.write(kFindingsName, [&](std::ostream& out) { stored_findings(report).write_file(out); });
+  files.write(kFindingsName, [&](std::ostream& out) { findings_of(report).write_file(out); });
   files.conclude([&](std::ostream& out) { render_sweep_page(out, report, manifest); });
 }
 

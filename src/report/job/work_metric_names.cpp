@@ -22,7 +22,7 @@ bool program_has_metrics() {
 
 bool is_unknown_column(std::string_view name) {
   return tasks::is_metric_name(name) && name != "round" &&
-         std::ranges::none_of(protocol::round_metrics(), [&](const auto& metric) { return metric.is_named(name); });
+         std::ranges::none_of(protocol::round_metrics(), [&](const auto& metric) { return metric.name == name; });
 }
 
 // Both return whether they have changed something. \param text a figure, or a condition that begins with one.

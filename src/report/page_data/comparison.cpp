@@ -4,7 +4,6 @@
 #include "stakemine/config/changes.hpp"
 #include "stakemine/config/json.hpp"
 #include "stakemine/config/json_writer.hpp"
-#include "stakemine/report/answer.hpp"
 #include "stakemine/report/difference.hpp"
 #include "stakemine/report/metrics.hpp"
 #include "stakemine/report/wording.hpp"

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/report/advice.hpp"
-#include "stakemine/report/answer.hpp"
 #include "stakemine/report/incentives_report.hpp"
 #include "stakemine/report/wording.hpp"
 

@@ -6,8 +6,8 @@
 #include "stakemine/report/wording.hpp"
 
 #include "core/text_stream.hpp"
+#include "report/answer/findings_of.hpp"
 #include "report/answer/run_topics.hpp"
-#include "report/compat/stored_findings.hpp"
 #include "report/page_data/joining_data.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/shares.hpp"
@@ -249,7 +249,7 @@ void render_report(std::ostream& out, const RunResult& result, std::string_view 
   write_whole_page(out, PageKind::run, manifest, [&](config::JsonWriter& json, PageMembers& members) {
     json.key("summary");
     write_summary(json, result.summary);
-    const Findings findings = stored_findings(result);
+    const Findings findings = findings_of(result);
     write_page_findings(json, findings);
     members.texts("story", findings.texts({FindingRank::story}));
     members.flag("is_about_pay", JudgedRun{result}.is_about_pay());

@@ -6,7 +6,7 @@
 
 #include "config/own_json.hpp"
 #include "core/printable.hpp"
-#include "core/shell_words.hpp"
+#include "core/shell_command.hpp"
 #include "report/store/stored_summary.hpp"
 
 #include <algorithm>
@@ -65,7 +65,7 @@ std::string inside_json_string(std::string_view text) {
 }
 
 std::string inside_shell_word(const std::string& text) {
-  const std::string word = shell_words({text});
+  const std::string word = shell_word(text);
   if (!word.ends_with('\'')) return text;
   const std::size_t begin = word.find('\'') + 1;
   return word.substr(begin, word.size() - begin - 1);

@@ -3,7 +3,6 @@
 
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/report/advice.hpp"
-#include "stakemine/report/answer.hpp"
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/decision_effects.hpp"

@@ -5,6 +5,7 @@
 #include "stakemine/config/json.hpp"
 #include "stakemine/report/manifest.hpp"
 
+#include "core/shell_command.hpp"
 #include "report/store/assignment.hpp"
 
 #include <ostream>

@@ -125,17 +125,4 @@ std::optional<std::uint64_t> first_different_round(const StoredRun& left, const 
   }
 }
 
-std::optional<LineDifference> line_differences(const std::filesystem::path& left, const std::filesystem::path& right) {
-  std::ifstream a{left, std::ios::binary}, b{right, std::ios::binary};
-  LineDifference difference;
-  std::string from_a, from_b;
-  for (std::uint64_t line = 1;; ++line) {
-    const bool has_a = static_cast<bool>(std::getline(a, from_a)), has_b = static_cast<bool>(std::getline(b, from_b));
-    if (!has_a && !has_b) break;
-    if (has_a == has_b && from_a == from_b) continue;
-    if (difference.lines++ == 0) difference = {1, line, has_a ? from_a : "", has_b ? from_b : ""};
-  }
-  return difference.lines == 0 ? std::nullopt : std::optional{difference};
-}
-
 }  // namespace stakemine::report

@@ -8,7 +8,6 @@
 #include "stakemine/core/versions.hpp"
 #include "stakemine/report/result_members.hpp"
 
-#include "core/shell_words.hpp"
 #include "report/store/stored_summary.hpp"
 #include "report_git_id.hpp"
 
@@ -77,11 +76,6 @@ void write_manifest(std::ostream& out, const Manifest& manifest) {
   config::Value document = builder.take();
   document.set(kManifestHash, hash_of_manifest(document));
   out << config::to_json(document, config::Layout::indented) << '\n';
-}
-
-std::string shell_command(const std::vector<std::string>& arguments) {
-  const bool is_script = !arguments.empty() && arguments.front().ends_with(".py");
-  return (is_script ? "python3 " : "") + shell_words(arguments);
 }
 
 }  // namespace stakemine::report

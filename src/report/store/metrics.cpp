@@ -89,7 +89,7 @@ void check(const MetricConfig& metric, const std::string& place) {
     std::vector<std::string_view> columns;
     columns.emplace_back("round");
     for (const protocol::Metric& column : protocol::round_metrics()) {
-      if (column.is_named(metric.column)) return;
+      if (column.name == metric.column) return;
       columns.push_back(column.name);
     }
     if (metric.column == "round") return;
@@ -224,11 +224,6 @@ void Metrics::append_work(const RunResult& result, std::vector<std::optional<dou
   std::vector<std::string> figures;
   for (const MetricConfig& metric : metrics_) figures.push_back(without_slash(metric.field));
   study::append_work(result, figures, values);
-}
-
-TrialJudgement judgement_in(const std::vector<std::optional<double>>& values, std::size_t metrics) {
-  const auto [outcome, measure, value, guess, lost_share, subjects] = study::judgement_of_sweep_run(values, metrics);
-  return {outcome, measure, value, guess, lost_share, subjects};
 }
 
 void check_summary_number(const std::string& path, const std::string& place) {

@@ -4,6 +4,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/experiment/config.hpp"
 #include "stakemine/report/difference.hpp"
+#include "stakemine/report/members_io.hpp"
 
 #include "config/parameter_units.hpp"
 #include "report/store/findings_name.hpp"
@@ -14,6 +15,17 @@
 #include <cmath>
 
 namespace stakemine::report {
+namespace {
+
+// 0.1.0 stored two figures under other keys.
+void read_old_fault_keys(experiment::Summary& summary, const config::Value& document) {
+  if (!summary.faults) return;
+  MembersReader read{*document.find("faults"), "summary.json"};
+  read("vain_s", summary.faults->idle_wait_s);
+  read("fallen_behind_s", summary.faults->reordering_s);
+}
+
+}  // namespace
 
 // 0.1.0 and 0.2.0 stored neither number.
 void upgrade(Manifest& manifest) {
@@ -27,6 +39,7 @@ void upgrade(experiment::RunResult& result) {
 
 // 0.1.0 and 0.2.0 stored no judgement of a run, and no AUC of its rounds, which marks a rare outcome.
 void upgrade(experiment::Summary& summary, const config::Value& document) {
+  read_old_fault_keys(summary, document);
   for (std::size_t next = summary.warning_kinds.size(); next < summary.warnings.size(); ++next)
     summary.warning_kinds.push_back(study::kind_of_old_note("", summary.warnings[next]));
   if (document.find("judgement") != nullptr || !summary.scores || summary.scores->positive.empty() ||
@@ -69,10 +82,8 @@ bool lacks_conclusions(const Manifest& manifest) {
   });
 }
 
-// The current form is "VERSION:HASH OF THE CODE:OLDER CHECKSUM".
-bool is_older_module_checksum(std::string_view stored, std::string_view current) {
-  const std::size_t colon = current.rfind(':');
-  return colon != std::string_view::npos && stored.starts_with('"') && stored.substr(1) == current.substr(colon + 1);
+std::string_view current_column_name(std::string_view stored) {
+  return stored == "vain_s" ? "idle_wait_s" : stored;
 }
 
 bool has_input_hashes(const Manifest& manifest) {

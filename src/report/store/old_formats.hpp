@@ -17,8 +17,8 @@ void upgrade(experiment::Summary& summary, const config::Value& document);
 /// Before 0.6.0, an axis could have the name of a later column of its table.
 void upgrade_columns(std::vector<std::string>& columns);
 
-/// Whether `stored` is the checksum that releases before 0.12.0 gave to the same PyTorch module. Both are JSON strings.
-[[nodiscard]] bool is_older_module_checksum(std::string_view stored, std::string_view current);
+/// Today's name of a column of rounds.csv.
+[[nodiscard]] std::string_view current_column_name(std::string_view stored);
 
 /// A manifest has no flag for this, because it also lists code that was only present.
 [[nodiscard]] bool has_run_python_code(const Manifest& manifest);

@@ -12,6 +12,7 @@
 #include "stakemine/report/study_directory.hpp"
 
 #include "core/lock_file.hpp"
+#include "core/shell_command.hpp"
 #include "report/store/decision_names.hpp"
 #include "report/store/findings_name.hpp"
 #include "report/store/old_formats.hpp"

@@ -46,9 +46,10 @@ bool is_count(double value) {
 void read_rounds(const fs::path& file, experiment::RunResult& result) {
   CsvReader reader{file};
   std::vector<std::optional<protocol::MetricId>> columns;  // nullopt for columns that this build does not know
-  for (const std::string& name : reader.header()) {
+  for (const std::string& stored : reader.header()) {
+    const std::string_view name = current_column_name(stored);
     const bool is_known =
-        std::ranges::any_of(protocol::round_metrics(), [&](const auto& metric) { return metric.is_named(name); });
+        std::ranges::any_of(protocol::round_metrics(), [&](const auto& metric) { return metric.name == name; });
     columns.push_back(is_known ? std::optional{protocol::MetricId{name}} : std::nullopt);
   }
   const std::size_t number = reader.column_index("round"), digest = reader.column_index("digest");

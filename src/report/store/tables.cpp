@@ -29,12 +29,11 @@ void write_rounds(std::ostream& out, const experiment::RoundSource& rounds, cons
   CsvWriter csv{out};
   csv.cell("round");
   std::vector<std::size_t> metric_of_column;
-  for (std::size_t i = 0; i < shown.size(); ++i)
-    for (const std::string_view name : {protocol::round_metrics()[i].name, protocol::round_metrics()[i].old_name}) {
-      if (!shown[i] || name.empty()) continue;
-      csv.cell(name);
-      metric_of_column.push_back(i);
-    }
+  for (std::size_t i = 0; i < shown.size(); ++i) {
+    if (!shown[i]) continue;
+    csv.cell(protocol::round_metrics()[i].name);
+    metric_of_column.push_back(i);
+  }
   for (std::size_t column = 1; column < own.columns.size(); ++column) csv.cell(own.columns[column]);
   csv.header({"digest"});
   std::size_t row = 0;

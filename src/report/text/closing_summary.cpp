@@ -20,10 +20,6 @@ std::string dead_end(const Summary& summary) {
                      format_count(summary.rounds_configured), summary.failure);
 }
 
-std::string terminal_text(const Answer& answer) {
-  return wrapped_text(answer.text) + '\n' + (answer.basis.empty() ? "" : wrapped_text(answer.basis) + '\n');
-}
-
 std::string wrapped_text(const std::string& text) {
   return wrapped_lines("", text, 0);
 }

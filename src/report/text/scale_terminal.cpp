@@ -47,10 +47,6 @@ std::string progress_text(const study::SearchProgress& progress) {
   return stage + "; best so far: " + plural(best->nodes, "node") + ", " + format_result("round_s", best->time_s);
 }
 
-std::string limits_table(const ScaleReport& report) {
-  return result_text(with_advice(report, Findings{}), Verbosity::verbose);
-}
-
 std::string details_text(const ScaleReport& report) {
   std::vector<ResultPart> details = findings_of(report).parts();
   std::erase_if(details, [](const ResultPart& part) {

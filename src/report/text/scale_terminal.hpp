@@ -22,7 +22,7 @@ enum class CommandLanguage : std::uint8_t { shell, python };
 [[nodiscard]] std::string advice_text(const ScaleReport& report, const std::string& folder, CommandLanguage language);
 /// Names the stage of the search, and its best design so far. It is short, so that a bar fits beside it.
 [[nodiscard]] std::string progress_text(const study::SearchProgress& progress);
-/// The cells of scale_table_line().
+/// The row of a size and a number of threads in the table of details_text().
 [[nodiscard]] std::vector<Clause> simulator_row(const ScaleReport& report, std::uint64_t cell);
 /// What these two leave out, and the cost of the simulator.
 [[nodiscard]] std::string details_text(const ScaleReport& report);

@@ -41,8 +41,6 @@ std::string with_interval(const Estimate& estimate, std::string (*write)(double)
   return fmt::format("{} [{}, {}]", write(estimate.value), end(estimate.interval.low), end(estimate.interval.high));
 }
 
-constexpr const char* kLine = "{:>10} {:>7} {:>11} {:>9} {:>8} {:>8} {:>10} {:>9} {:>18} {:>10} {:>9} {:>8}\n";
-
 std::string describe_growth(const std::string& threads, const statistics::Fitted<statistics::PowerLaw>& fit) {
   const std::string subject = fmt::format("The real time of a simulation on {}",
                                           threads == "all" ? "all cores" : plural(std::stoull(threads), "thread"));
@@ -51,13 +49,6 @@ std::string describe_growth(const std::string& threads, const statistics::Fitted
 }
 
 }  // namespace
-
-std::string scale_table_head() {
-  return fmt::format(fmt::runtime(kLine), "nodes", "threads", "round", "speed-up", "effic.", "hub", "messages", "bytes",
-                     "real time", "messages", "per miner", "largest") +
-         fmt::format(fmt::runtime(kLine), "", "", "", "", "", "used", "per round", "per round", "per run", "per second",
-                     "and round", "memory");
-}
 
 std::vector<Clause> simulator_row(const ScaleReport& report, std::uint64_t cell) {
   const auto network = [&](ScaleMeasure measure) { return network_mean(report, cell, measure); };
@@ -73,12 +64,6 @@ std::vector<Clause> simulator_row(const ScaleReport& report, std::uint64_t cell)
           wall_s.count > 0 ? number_cell("round_s", wall_s.mean, wall_s.student) : "–",
           cell_or_dash("messages", cost_mean(report, cell, 3)), cell_or_dash("round_s", cost_mean(report, cell, 4), 1e-9),
           cell_or_dash("bytes", cost_mean(report, cell, 2))};
-}
-
-std::string scale_table_line(const ScaleReport& report, std::uint64_t cell) {
-  std::vector<std::string> row;
-  for (const Clause& one : simulator_row(report, cell)) row.push_back(one.text);
-  return fmt::format(fmt::runtime(kLine), row[0], row[1], row[2], row[3], row[4], row[5], row[6], row[7], row[8], row[9], row[10], row[11]);
 }
 
 std::vector<std::string> describe(const ScaleReport& report) {

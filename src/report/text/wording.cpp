@@ -1,12 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/report/wording.hpp"
 
-#include "experiment/summary/unpaid_miners.hpp"
-
-#include <algorithm>
 #include <array>
 #include <cmath>
-#include <functional>
 
 #include <fmt/core.h>
 
@@ -14,8 +10,6 @@ namespace stakemine::report {
 namespace {
 
 constexpr double kSecond = 1, kMinute = 60, kHour = 3600, kDay = 86400;
-// A smaller difference of accuracies is reported as no difference: format_points would round it to 0.
-constexpr double kNoPoints = 0.0005;
 
 // A duration in a unit and the next smaller one, such as "3 min 12 s".
 std::string two_parts(double seconds, double large, std::string_view large_name, double small,
@@ -70,52 +64,12 @@ std::string format_percent(double share) {
   return fmt::format("{:.1f} %", share * 100);
 }
 
-std::string format_points(double share) {
-  const std::string number = fmt::format("{:.1f}", std::abs(share) * 100);
-  return number + (number == "1.0" ? " point" : " points");
-}
-
 std::string format_significant(double number) {
   return fmt::format("{:.3g}", number);
 }
 
 std::string plural(std::uint64_t count, std::string_view noun) {
   return fmt::format("{} {}{}", format_count(count), noun, count == 1 ? "" : "s");
-}
-
-std::string attack_cost(const experiment::AttackReport& attack) {
-  if (attack.accuracy_damage) {
-    const double damage = *attack.accuracy_damage;
-    if (std::abs(damage) < kNoPoints) return "cost the network no accuracy";
-    if (damage < 0)
-      return fmt::format("cost no accuracy: the model is {} better than without it", format_points(damage));
-    return fmt::format("cost the network {} of accuracy", format_points(damage));
-  }
-  if (attack.loss_damage) {
-    if (*attack.loss_damage <= 0) return "did not raise the training loss";
-    return fmt::format("raised the training loss by {}", format_significant(*attack.loss_damage));
-  }
-  return {};
-}
-
-std::string pay_lottery(const experiment::Summary& summary) {
-  return summary.consensus ? experiment::unpaid_miners_warning(summary, {}) : "";
-}
-
-std::string pay_for_work(const experiment::MoneyReport& money) {
-  constexpr std::size_t kMostNamed = 3;
-  using experiment::GroupPay;
-  std::vector<GroupPay> groups = money.groups;
-  std::erase_if(groups, [](const GroupPay& group) { return group.work <= 0 && group.pay <= 0; });
-  if (groups.size() < 2) return {};
-  // Pay for no work at all is infinitely good pay.
-  std::ranges::stable_sort(groups, std::greater<>{}, [](const GroupPay& group) { return group.pay / group.work; });
-  if (groups.size() > kMostNamed) groups.erase(groups.begin() + kMostNamed - 1, groups.end() - 1);
-  std::string text;
-  for (std::size_t i = 0; i < groups.size(); ++i)
-    text += fmt::format("{}{} got {} of the pay for {} of the work", i == 0 ? "" : "; ", groups[i].group,
-                        format_percent(groups[i].pay), format_percent(groups[i].work));
-  return text;
 }
 
 }  // namespace stakemine::report

@@ -254,6 +254,7 @@ Remedy remedy_of_means(std::span<const ProbePair> pairs, std::uint64_t nodes) {
                     .harms = harms_of_advice(pairs),
                     .round_s = paired_mean(pairs, &Probe::round_s),
                     .lost_work_share = paired_mean(pairs, &Probe::lost_work_share)};
+  check.cost = geometric_mean(pairs, &Probe::cost);
   check.idle_share = paired_mean(pairs, [&](const Probe& run) { return idle_share_of(run, nodes); });
 
   std::vector<double> times_to_target_s;
@@ -266,8 +267,6 @@ Remedy remedy_of_means(std::span<const ProbePair> pairs, std::uint64_t nodes) {
 
   Remedy remedy;
   remedy.factor = mean_factor(pairs);
-  remedy.mean_round_s = geometric_mean(pairs, &Probe::round_s);
-  remedy.mean_cost = geometric_mean(pairs, &Probe::cost);
   remedy.check = std::move(check);
   return remedy;
 }

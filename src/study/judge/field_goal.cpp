@@ -45,7 +45,7 @@ void complete_goal(Goal& goal, const PlanConfig& plan, std::span<const PlanAttem
 
 Design design_of(const Goal& goal, const PlanAttempt& attempt) {
   Design design{.has_all_seeds = true};
-  for (const PlanRun& run : attempt.runs) {
+  for (const TrialRecord& run : attempt.runs) {
     const std::uint64_t repetition = design.runs.size();
     design.runs.push_back(goal.layout.view(run, repetition));
   }
@@ -57,6 +57,8 @@ void judge_attempt(const Goal& goal, PlanAttempt& attempt) {
   attempt.meets = standing_of(goal, design).meets();
   attempt.may_meet = sample_of(goal, design).may_hold();
   attempt.mean = design.pooled(0);  // Metric 0 is the figure of the first condition.
+  for (const RunView& run : design.runs)
+    attempt.lost_share = std::max(attempt.lost_share, run.judgement.lost_share.value_or(0));
 
   // Store the means of the further conditions that the user has written, and note which implied ones fail.
   attempt.further_means.clear();

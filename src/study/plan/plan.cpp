@@ -160,7 +160,7 @@ class PlanSearch {
       return next_middles(plan_, nearer.value, further.value, /*max_count=*/1);
     };
     // Skip the longer runs if the plan itself varies the rounds, or if the answer's run has stored no length for them.
-    const bool may_repeat = plan_.pointer != "/rounds" && stored_longer_length(answer.runs.front().facts).has_value();
+    const bool may_repeat = plan_.pointer != "/rounds" && stored_longer_length(answer.runs.front().figures).has_value();
     const auto repeat = [&](const config::Value& value, SeedRange seeds) {
       return may_repeat ? long_run_of(value, seeds) : nullptr;
     };
@@ -231,7 +231,7 @@ class PlanSearch {
     std::vector<EarlyPlanRun> known_runs;
     for (const auto& [number, trial] : requests.front().runs) {
       const TrialRecord* const record = runs_.find(number);
-      if (record != nullptr) known_runs.push_back({made.number, trial.repetition, plan_run_of(*record)});
+      if (record != nullptr) known_runs.push_back({made.number, trial.repetition, *record});
     }
     if (known_runs.size() < seeds.count) {
       result_.wanted.push_back(value);
@@ -309,7 +309,7 @@ class PlanSearch {
     if (!tried.mean) return {kDistanceWithoutMean, 0};
     const Misses misses = misses_of(tried);
     const double by_failure = tried.misses_stop || misses.has_failed ? 1 : 0;
-    const double by_lost_work = tried.loses_too_much ? tried.lost_share() : 0;
+    const double by_lost_work = tried.loses_too_much ? tried.lost_share : 0;
     const double from_implied = std::max(by_failure, by_lost_work);
     if (!plan_.further_conditions.empty()) return {from_implied, misses.distance};
     // With a single condition, take the distance in the unit of its figure.

@@ -167,13 +167,8 @@ bool rises_and_falls(std::span<const PlanAttempt> attempts) {
   return rises && falls;
 }
 
-double PlanAttempt::lost_share() const {
-  if (runs.empty()) return 0;
-  return std::ranges::max(runs, {}, &PlanRun::lost_share).lost_share;
-}
-
 std::string PlanAttempt::failure() const {
-  for (const PlanRun& run : runs)
+  for (const TrialRecord& run : runs)
     if (!run.failure.empty()) return run.failure;
   return "";
 }

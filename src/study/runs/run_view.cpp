@@ -77,6 +77,58 @@ RunFacts facts_with_time(const auto& run, const std::optional<RunWork>& work) {
   return facts;
 }
 
+StoredJudgement judgement_of_sweep_run(const StoredValues& values, std::size_t metrics) {
+  constexpr std::size_t kValuesOfJudgement = 4;
+  if (values.size() < metrics + kValuesOfJudgement) {
+    // The record has no judgement, as in the first two releases. Count the run as diverged if its first metric is NaN.
+    const bool has_diverged = !values.empty() && std::isnan(values.front().value_or(0));
+    return {has_diverged ? experiment::Outcome::diverged : experiment::Outcome::completed};
+  }
+  StoredJudgement judgement{.outcome = stored_outcome(values[metrics]),
+                            .measure = stored_measure(values[metrics + 1]),
+                            .value = values[metrics + 2],
+                            .guess_accuracy = values[metrics + 3]};
+  // Read the lost share and then the subjects, if any values lie between the four above and the work.
+  const auto further = values.begin() + static_cast<std::ptrdiff_t>(metrics + kValuesOfJudgement);
+  const auto end = values.begin() + static_cast<std::ptrdiff_t>(values_before_work(values));
+  if (further < end) {
+    judgement.lost_share = *further;
+    judgement.subjects.assign(further + 1, end);
+  }
+  return judgement;
+}
+
+// Replaces the values of a record of Kind::plan by those of the metrics, and reads the others.
+void decode_plan_run(RunView& run) {
+  enum PlanValue : std::uint8_t { kPlanFigure, kPlanOutcome, kPlanLostShare, kPlanValues };
+  StoredValues& values = run.values;
+  values.resize(std::max<std::size_t>(kPlanValues, values.size()));  // Pad a short record with absent values.
+  const std::optional<double> figure = values[kPlanFigure];
+  const double lost_share = values[kPlanLostShare].value_or(0);
+  run.judgement = {.outcome = stored_outcome(values[kPlanOutcome]), .lost_share = lost_share};
+  values.erase(values.begin(), values.begin() + kPlanValues);
+  run.work = work_in(values, run.key_figures);
+  run.facts = facts_with_time(run, run.work);
+
+  // Drop the work from the end, and put the first metric in front. That leaves the study's metrics and the ending.
+  values.resize(values_before_work(values));
+  values.insert(values.begin(), figure);
+
+  // Read the ending, which follows the study's metrics.
+  constexpr std::size_t kAddedMetrics = 2;  // kStopFigure and "lost_share"
+  constexpr std::size_t kValuesOfEnding = 3;
+  const std::size_t ending_begin = run.metrics->size() - kAddedMetrics;
+  values.resize(ending_begin + kValuesOfEnding);  // Older journals lack some of its values.
+  const bool misses_stop = values[ending_begin] == 1.0;
+  run.rounds_if_cut_off = values[ending_begin + 1].value_or(0);
+  run.has_stop = values[ending_begin + 2] == 1.0;
+
+  // Replace the ending by the two added metrics.
+  const double stop_reached = misses_stop ? 0.0 : 1.0;
+  values.resize(ending_begin);
+  values.insert(values.end(), {stop_reached, lost_share});
+}
+
 }  // namespace
 
 std::optional<double> RunView::figure(std::string_view path) const {
@@ -106,7 +158,8 @@ RunView RecordLayout::view(const TrialRecord& record, std::uint64_t seed) const 
   // Read what only this kind of study stores.
   switch (kind_) {
     case Kind::plan:
-      return view(plan_run_of(record), seed);
+      decode_plan_run(run);
+      return run;
     case Kind::sweep:
       run.judgement = judgement_of_sweep_run(record.values, metrics_->size());
       break;
@@ -127,76 +180,8 @@ RunView RecordLayout::view(const TrialRecord& record, std::uint64_t seed) const 
   return run;
 }
 
-RunView RecordLayout::view(const PlanRun& run, std::uint64_t seed) const {
-  RunView decoded{.seed = seed,
-                  .failure = run.failure,
-                  .metrics = metrics_,
-                  .values = run.further_figures,
-                  .judgement = {.outcome = run.outcome, .lost_share = run.lost_share},
-                  .work = work_in(run.further_figures, run.key_figures),
-                  .key_figures = run.key_figures,
-                  .figures = run.facts,  // PlanRun's name for TrialRecord::figures
-                  .notes = run.notes};
-  decoded.facts = facts_with_time(decoded, decoded.work);
-
-  // Drop the work from the end, and put the first metric in front. That leaves the study's metrics and the ending.
-  StoredValues& values = decoded.values;  // the other metrics, the ending, the work
-  values.resize(values_before_work(values));
-  values.insert(values.begin(), run.figure);
-
-  // Read the ending, which follows the study's metrics.
-  constexpr std::size_t kAddedMetrics = 2;  // kStopFigure and "lost_share"
-  constexpr std::size_t kValuesOfEnding = 3;
-  const std::size_t ending_begin = metrics_->size() - kAddedMetrics;
-  values.resize(ending_begin + kValuesOfEnding);  // Older journals lack some of its values.
-  const bool misses_stop = values[ending_begin] == 1.0;
-  decoded.rounds_if_cut_off = values[ending_begin + 1].value_or(0);
-  decoded.has_stop = values[ending_begin + 2] == 1.0;
-
-  // Replace the ending by the two added metrics.
-  const double stop_reached = misses_stop ? 0.0 : 1.0;
-  values.resize(ending_begin);
-  values.insert(values.end(), {stop_reached, run.lost_share});
-  return decoded;
-}
-
 RunFacts facts_of(const TrialRecord& record) {
   return facts_with_time(record, work_in(record.values, record.key_figures));
-}
-
-PlanRun plan_run_of(const TrialRecord& record) {
-  enum PlanValue : std::uint8_t { kPlanFigure, kPlanOutcome, kPlanLostShare, kPlanValues };
-  std::vector<std::optional<double>> values = record.values;
-  values.resize(std::max<std::size_t>(kPlanValues, values.size()));  // Pad a short record with absent values.
-  return {.figure = values[kPlanFigure],
-          .failure = record.failure,
-          .outcome = stored_outcome(values[kPlanOutcome]),
-          .lost_share = values[kPlanLostShare].value_or(0),
-          .further_figures = {values.begin() + kPlanValues, values.end()},
-          .key_figures = record.key_figures,
-          .notes = record.notes,
-          .facts = record.figures};
-}
-
-StoredJudgement judgement_of_sweep_run(const StoredValues& values, std::size_t metrics) {
-  constexpr std::size_t kValuesOfJudgement = 4;
-  if (values.size() < metrics + kValuesOfJudgement) {
-    // The record has no judgement, as in the first two releases. Count the run as diverged if its first metric is NaN.
-    const bool has_diverged = !values.empty() && std::isnan(values.front().value_or(0));
-    return {has_diverged ? experiment::Outcome::diverged : experiment::Outcome::completed};
-  }
-  StoredJudgement judgement{.outcome = stored_outcome(values[metrics]),
-                            .measure = stored_measure(values[metrics + 1]),
-                            .value = values[metrics + 2],
-                            .guess_accuracy = values[metrics + 3]};
-  // Read the lost share and then the subjects, if any values lie between the four above and the work.
-  const auto further = values.begin() + static_cast<std::ptrdiff_t>(metrics + kValuesOfJudgement);
-  const auto end = values.begin() + static_cast<std::ptrdiff_t>(values_before_work(values));
-  if (further < end) {
-    judgement.lost_share = *further;
-    judgement.subjects.assign(further + 1, end);
-  }
-  return judgement;
 }
 
 void append_work(const experiment::RunResult& result, std::span<const std::string> figures, StoredValues& values) {

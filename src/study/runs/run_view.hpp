@@ -30,7 +30,8 @@ struct StoredJudgement {
   std::optional<double> value{};           ///< of this measure
   std::optional<double> guess_accuracy{};  ///< of always predicting the most frequent class
   std::optional<double> lost_share{};      ///< stands in for the useful work that older journals lack
-  StoredValues subjects{};                 ///< as in report::TrialJudgement
+  /// [metrics] or empty: for a metric that chooses an element of a list by its index, a hash of that element's name.
+  StoredValues subjects{};
 };
 
 /// A stored run, in the same form for all studies.
@@ -76,18 +77,13 @@ class RecordLayout {
   /// The index of the first metric with this path; the number of metrics if there is none.
   [[nodiscard]] std::size_t index_of(std::string_view path) const;
   [[nodiscard]] RunView view(const TrialRecord& record, std::uint64_t seed = 0) const;
-  /// Requires Kind::plan. A PlanRun has members for the first three values; `further_figures` holds the rest.
-  [[nodiscard]] RunView view(const PlanRun& run, std::uint64_t seed) const;
 
  private:
   Kind kind_ = Kind::sweep;
   std::shared_ptr<const std::vector<StoredMetric>> metrics_;
 };
 
-// These read a part of a record, for the installed types that hold it.
 [[nodiscard]] RunFacts facts_of(const TrialRecord& record);
-[[nodiscard]] PlanRun plan_run_of(const TrialRecord& record);
-[[nodiscard]] StoredJudgement judgement_of_sweep_run(const StoredValues& values, std::size_t metrics);
 
 /// Appends the RunWork of a run. \param figures the paths in summary.json of what the study measures.
 void append_work(const experiment::RunResult& result, std::span<const std::string> figures, StoredValues& values);

@@ -7,11 +7,11 @@
 
 #include "study/old_formats.hpp"
 #include "study/scale/decide/decision.hpp"
+#include "study/scale/evaluate/progress.hpp"
 #include "study/scale/explain/bottlenecks.hpp"
 #include "study/scale/explain/curve_checks.hpp"
 #include "study/scale/explain/relief_search.hpp"
 #include "study/scale/explain/size_search.hpp"
-#include "study/scale/search_with_progress.hpp"
 
 #include <algorithm>
 #include <array>
@@ -274,25 +274,12 @@ std::vector<SizedRemedy> ranked_remedies(const LimitSearch& search) {
   return all;
 }
 
-double LimitSearch::lost_share_with(std::uint64_t nodes) const {
-  const auto size = std::ranges::find(sizes, nodes, &SizeLimits::nodes);
-  return size == sizes.end() ? 0 : size->lost_share;
-}
-
 bool LimitSearch::is_complete() const {
   return std::ranges::all_of(sizes, &SizeLimits::is_complete);
 }
 
 LimitSearch search_limits(const ScaleStudy& study, Journal& journal, const StudyOptions& options,
                           const SearchObserver& observer) {
-  const auto report_share = [&](const SearchProgress& progress, std::uint64_t nodes) {
-    if (observer) observer(progress.share(), nodes);
-  };
-  return search_with_progress(study, journal, options, report_share);
-}
-
-LimitSearch search_with_progress(const ScaleStudy& study, Journal& journal, const StudyOptions& options,
-                                 const SearchProgress::Observer& observer) {
   if (study.base().runtime.clock == experiment::Clock::wall) return {};  // The search needs virtual time.
   // Fix the memory limit first. The free memory must be measured before any run takes a part of it.
   StudyOptions with_memory_limit = options;

@@ -22,7 +22,7 @@ class MetricsOfRound final : public WorkRound {
 
 bool is_column_of_rounds(std::string_view name) {
   return name == "round" || name == "digest" ||
-         std::ranges::any_of(protocol::round_metrics(), [&](const auto& metric) { return metric.is_named(name); });
+         std::ranges::any_of(protocol::round_metrics(), [&](const auto& metric) { return metric.name == name; });
 }
 
 }  // namespace

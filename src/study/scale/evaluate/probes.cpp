@@ -169,9 +169,9 @@ std::optional<SpeedFactor> Probes::gain_without(Limit limit, std::uint64_t seeds
     const TrialRecord* const record = runs_.find(number);
     if (record != nullptr) records.push_back(*record);
   }
-  const std::vector<Gain> gains = gains_without_limits(study_, records);  // at most one, for `limit`
+  const std::vector<LimitGain> gains = gains_without_limits(study_, records);  // at most one, for `limit`
   if (gains.empty()) return std::nullopt;
-  return SpeedFactor{gains.front().factor, gains.front().interval};
+  return gains.front().factor;
 }
 
 // Returns the config that is simulated for a request. \param miners as simulated_miners().

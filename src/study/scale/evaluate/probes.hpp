@@ -46,7 +46,7 @@ class Probes {
   struct Simulator {
     Journal& journal;
     const StudyOptions& options;
-    const SearchProgress::Observer& observer;
+    const SearchObserver& observer;
   };
   /// \param simulator null: only the records are used.
   Probes(const ScaleStudy& study, std::span<const TrialRecord> records, const Simulator* simulator);

@@ -18,9 +18,6 @@ enum class SearchStage : std::uint8_t { limits, climb, race, promise, advice };
 
 class SearchProgress {
  public:
-  /// Is called after each run. \param nodes of that run.
-  using Observer = std::function<void(const SearchProgress& progress, std::uint64_t nodes)>;
-
   /// Ignores a stage that has passed.
   void begin(SearchStage stage);
   void count_run() { ++runs_of_stage_; }

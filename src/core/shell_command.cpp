@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "core/shell_words.hpp"
+#include "core/shell_command.hpp"
 
 #include "core/printable.hpp"
 
@@ -25,24 +25,23 @@ std::string escaped_word(std::string_view argument) {
 
 }  // namespace
 
-std::string shell_words(const std::vector<std::string>& arguments) {
-  std::string command;
+std::string shell_word(const std::string& argument) {
+  if (!argument.empty() && argument.find_first_not_of(kPlainCharacters) == std::string::npos) return argument;
+  if (printable(argument) != argument) return escaped_word(argument);
+  std::string word = "'";
+  for (const char character : argument) {
+    if (character == '\'') word += "'\\'";
+    word += character;
+  }
+  return word + '\'';
+}
+
+std::string shell_command(const std::vector<std::string>& arguments) {
+  const bool is_script = !arguments.empty() && arguments.front().ends_with(".py");
+  std::string command = is_script ? "python3" : "";
   for (const std::string& argument : arguments) {
     if (!command.empty()) command += ' ';
-    if (!argument.empty() && argument.find_first_not_of(kPlainCharacters) == std::string::npos) {
-      command += argument;
-      continue;
-    }
-    if (printable(argument) != argument) {
-      command += escaped_word(argument);
-      continue;
-    }
-    command += '\'';
-    for (const char character : argument) {
-      if (character == '\'') command += "'\\'";
-      command += character;
-    }
-    command += '\'';
+    command += shell_word(argument);
   }
   return command;
 }

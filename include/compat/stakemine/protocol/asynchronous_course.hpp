@@ -1,9 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/// Deprecated header of 0.1.0. AsynchronousCourse has no counterpart; see docs/reference/upgrading.md.
-#pragma once
-
-#include "stakemine/protocol/asynchronous_coordinator.hpp"
-#include "stakemine/protocol/protocol_config.hpp"
-
-#include "../engine/question.hpp"
-#include "round_board.hpp"
