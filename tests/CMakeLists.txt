@@ -62,11 +62,10 @@ endfunction()
 # The scheduled workflow passes a new seed each time.
 set(STAKEMINE_LONG_SEED 2 CACHE STRING "Seed of the random configs of the long tests")
 
-foreach(folder core config engine network learning stake aggregation adversary consensus incentive privacy protocol statistics tasks experiment study game stress report
-        hub contract guards manual scenario tables random random/laws round reference model_check fuzz tsan validation python lint ranks releases install money own_work defaults)
-  if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt)
-    add_subdirectory(${folder})
-  endif()
+# The tests of each module, and then those of the whole program.
+get_property(modules GLOBAL PROPERTY STAKEMINE_MODULES)
+foreach(folder IN LISTS modules ITEMS engine/model_check engine/reference system python)
+  add_subdirectory(${folder})
 endforeach()
 if(STAKEMINE_BENCHMARKS)
   add_subdirectory(bench)

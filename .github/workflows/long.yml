@@ -39,5 +39,5 @@ jobs:
         with:
           name: failures
           path: |
-            build/release/tests/random/**/*.failures
+            build/release/tests/system/random/**/*.failures
             build/release/Testing/results.xml

@@ -35,7 +35,7 @@ jobs:
       - name: Try the other ways of installing
         run: |
           for way in conda debian-13 fetch-content git sdist; do
-            tests/install/ways_test.sh "$way" /usr/bin/stakemine
+            tests/system/install/ways_test.sh "$way" /usr/bin/stakemine
           done
       - name: Add the source archive
         if: matrix.arch == 'amd64'

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Lock-free code accesses its atomics through this interface, so that the same source runs on real atomics and under
-/// the model checker (tests/model_check), which explores interleavings and every stale value that the memory model
+/// the model checker (tests/engine/model_check), which explores interleavings and every stale value that the memory model
 /// allows.
 ///
 /// A class `template <class Atomics = StdAtomics> class Thing` uses

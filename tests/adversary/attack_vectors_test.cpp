@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs the reference vectors of behaviours that need no rule. tests/scenario runs all of them.
+// Runs the reference vectors of behaviours that need no rule. tests/system/scenario runs all of them.
 #include "stakemine/adversary/behavior.hpp"
 #include "stakemine/config/description.hpp"
 #include "stakemine/config/json.hpp"
@@ -46,7 +46,7 @@ std::vector<double> answer(const Value& request) {
 }
 
 TEST(AttackVectors, MatchTheLibrary) {
-  const Value document = config::parse_json_file(STAKEMINE_SOURCE_DIR "/tests/vectors/attack.json");
+  const Value document = config::parse_json_file(STAKEMINE_SOURCE_DIR "/tests/support/vectors/attack.json");
   std::size_t answered = 0, refused = 0;
   for (const Value& item : document.find("cases")->array()) {
     const Value& request = *item.find("request");

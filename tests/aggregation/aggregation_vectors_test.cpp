@@ -56,7 +56,7 @@ void expect_near(const std::vector<double>& actual, const Value& expected, const
 }
 
 TEST(AggregationVectors, MatchTheLibrary) {
-  const Value document = config::parse_json_file(STAKEMINE_SOURCE_DIR "/tests/vectors/aggregate.json");
+  const Value document = config::parse_json_file(STAKEMINE_SOURCE_DIR "/tests/support/vectors/aggregate.json");
   std::size_t answered = 0, refused = 0;
   for (const Value& item : document.find("cases")->array()) {
     const Value& request = *item.find("request");

@@ -7,7 +7,7 @@
 
 #include "aggregation/aggregation_testing.hpp"
 #include "aggregation/pair_distances.hpp"
-#include "reference/distance_rules_reference.hpp"
+#include "support/reference/distance_rules_reference.hpp"
 
 #include <gmock/gmock.h>
 

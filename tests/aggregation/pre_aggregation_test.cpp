@@ -9,7 +9,7 @@
 #include "stakemine/core/error.hpp"
 
 #include "aggregation/aggregation_testing.hpp"
-#include "reference/distance_rules_reference.hpp"
+#include "support/reference/distance_rules_reference.hpp"
 
 #include <gmock/gmock.h>
 

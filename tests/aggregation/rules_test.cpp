@@ -5,7 +5,7 @@
 #include "stakemine/core/tree_sum.hpp"
 
 #include "aggregation/aggregation_testing.hpp"
-#include "reference/aggregation_reference.hpp"
+#include "support/reference/aggregation_reference.hpp"
 
 #include <gmock/gmock.h>
 

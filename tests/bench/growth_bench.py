@@ -123,7 +123,7 @@ def main() -> int:
         folder.mkdir(parents=True, exist_ok=True)
         designs = {name: partial(design, name) for name in (LINEAR | QUADRATIC if options.patterns else LINEAR)}
         if options.draw:
-            generator = options.generator or Path(options.program).parent / "../../tests/random/random_runs"
+            generator = options.generator or Path(options.program).parent / "../../tests/system/random/random_runs"
             if not generator.exists():
                 parser.error(f"{generator} is missing; build the target random_runs, or give --generator")
             drawn = draw(generator, options.program, options.draw, options.seed, folder)

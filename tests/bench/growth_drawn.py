@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Designs of any size, from the small configs that tests/random draws.
+"""Designs of any size, from the small configs that tests/system/random draws.
 
 The work, the rows and the shared links grow with the miners, so that a round lasts about equally long.
 Validators and places stay as they were drawn.

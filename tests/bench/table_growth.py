@@ -14,7 +14,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "tables"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "system/tables"))
 from table_files import write_workbook
 
 # The rows, columns and sheets of the smaller workbook, and which of them grows.

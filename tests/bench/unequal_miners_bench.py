@@ -13,7 +13,7 @@ import statistics
 import sys
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "round"))
+sys.path.append(str(Path(__file__).resolve().parents[1] / "system/round"))
 
 from dispatch_bench import run
 from unequal_jobs import (

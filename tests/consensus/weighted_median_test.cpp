@@ -48,7 +48,7 @@ Numbers by_definition(const Numbers& stake, const Matrix& weights, double kappa)
 }
 
 TEST(WeightedMedian, EqualsTheReferenceVectors) {
-  std::ifstream file(STAKEMINE_SOURCE_DIR "/tests/vectors/weighted_median.json");
+  std::ifstream file(STAKEMINE_SOURCE_DIR "/tests/support/vectors/weighted_median.json");
   const auto cases = nlohmann::json::parse(file).at("cases");
   ASSERT_EQ(cases.size(), 5U);
   for (const auto& one : cases) {

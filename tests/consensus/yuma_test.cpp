@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Compares Yuma with a slow, plain implementation (tests/reference), in both arithmetics and with all options.
+// Compares Yuma with a slow, plain implementation (tests/support/reference), in both arithmetics and with all options.
 #include "stakemine/consensus/yuma.hpp"
 
 #include "stakemine/core/archive.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/random.hpp"
 
-#include "reference/yuma_reference.hpp"
+#include "support/reference/yuma_reference.hpp"
 
 #include <numeric>
 #include <thread>

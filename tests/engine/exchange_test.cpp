@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "engine/exchange.hpp"
-
 #include "engine/chunk_depot.hpp"
+#include "engine/exchange.hpp"
 #include "engine/scripted_group.hpp"
-#include "reference/random_program.hpp"
+#include "support/reference/random_program.hpp"
 
 #include <algorithm>
 #include <thread>

@@ -7,7 +7,7 @@
 
 #include "engine/scatter_gather.hpp"
 #include "engine/scripted_group.hpp"
-#include "reference/random_program.hpp"
+#include "support/reference/random_program.hpp"
 
 #include <map>
 #include <stdexcept>

@@ -19,10 +19,10 @@ inline Changes tiny() {
 inline bool needs_python(std::string_view feature) {
   return feature == "a C++ model that does not weigh classes" || feature.starts_with("a task object") ||
          feature == "an attack on the rows" ||
-         // tests/own_work/own_work_test.py tries these.
+         // tests/system/own_work/own_work_test.py tries these.
          feature == "a custom workload" || feature == "an attack on updates or rows" ||
          feature == "verification that compares miners" || feature == "a weighting of updates" ||
-         // This task takes none of the other examples. tests/round/large_models_test.py tries it.
+         // This task takes none of the other examples. tests/system/round/large_models_test.py tries it.
          feature == R"(the task "row_times_stake")";
 }
 

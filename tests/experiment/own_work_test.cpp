@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A user's own work in the library. tests/own_work has whole programs.
+// A user's own work in the library. tests/system/own_work has whole programs.
 #include "stakemine/config/json.hpp"
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/experiment/simulate.hpp"

@@ -153,7 +153,7 @@ TEST(PrivateRun, ABudgetHoldsWhileStakesChange) {
 
 TEST(PrivateRun, IsAsAccurateAsAnIndependentImplementation) {
   struct Reference {
-    double budget, accuracy, deviation;  // tests/reference/private_clinics.py printed the last two
+    double budget, accuracy, deviation;  // tests/support/reference/private_clinics.py printed the last two
   };
   for (const Reference& reference : {Reference{1, 0.9478, 0.0191}, Reference{3, 0.9667, 0.0127}}) {
     ExperimentConfig config = read_config(std::string{STAKEMINE_SOURCE_DIR} + "/configs/private-clinics.json",

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Networks whose best response is known by arithmetic (tests/vectors/incentives.json).
+/// Networks whose best response is known by arithmetic (tests/support/vectors/incentives.json).
 #pragma once
 
 #include "stakemine/game/play.hpp"
@@ -13,7 +13,7 @@
 namespace stakemine::game {
 
 inline nlohmann::json mechanism(const std::string& id) {
-  std::ifstream file{std::string{STAKEMINE_SOURCE_DIR} + "/tests/vectors/incentives.json"};
+  std::ifstream file{std::string{STAKEMINE_SOURCE_DIR} + "/tests/support/vectors/incentives.json"};
   const nlohmann::json all = nlohmann::json::parse(file);
   for (const nlohmann::json& one : all["cases"])
     if (one["id"] == id) return one;

@@ -38,7 +38,7 @@ Values random_values(std::uint64_t seed, std::size_t count) {
 }
 
 TEST(Fairness, EqualsTheReferenceVectors) {
-  std::ifstream file(STAKEMINE_SOURCE_DIR "/tests/vectors/fairness.json");
+  std::ifstream file(STAKEMINE_SOURCE_DIR "/tests/support/vectors/fairness.json");
   const auto cases = nlohmann::json::parse(file).at("cases");
   ASSERT_EQ(cases.size(), 25U);
   for (const auto& one : cases) {

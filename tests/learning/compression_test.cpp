@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the reference cases of tests/vectors/compress.json do not cover.
+// What the reference cases of tests/support/vectors/compress.json do not cover.
 #include "stakemine/core/random.hpp"
 #include "stakemine/learning/compressions.hpp"
 

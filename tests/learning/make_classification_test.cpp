@@ -25,7 +25,7 @@ void expect_rows(const config::Value& expected, const std::vector<std::uint32_t>
 }
 
 TEST(MakeClassification, EqualsTheReferenceVectors) {
-  const config::Value file = config::parse_json_file(std::string{STAKEMINE_SOURCE_DIR} + "/tests/vectors/dataset.json");
+  const config::Value file = config::parse_json_file(std::string{STAKEMINE_SOURCE_DIR} + "/tests/support/vectors/dataset.json");
   std::size_t made = 0, refused = 0;
   for (const config::Value& item : file.find("cases")->array()) {
     SCOPED_TRACE(item.find("id")->string());

@@ -8,8 +8,8 @@
 #include "stakemine/learning/softmax_regression.hpp"
 
 #include "learning/gradient_checks.hpp"
-#include "reference/centralized_training.hpp"
 #include "support/block_runners.hpp"
+#include "support/reference/centralized_training.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -11,7 +11,7 @@
 #include "stakemine/learning/multilayer_perceptron.hpp"
 #include "stakemine/learning/softmax_regression.hpp"
 
-#include "reference/centralized_training.hpp"
+#include "support/reference/centralized_training.hpp"
 
 #include <algorithm>
 #include <cmath>

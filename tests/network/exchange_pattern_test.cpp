@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Compares rings with the same transfers, simulated one by one. tests/vectors/exchange.json covers the other patterns.
+// Compares rings with the same transfers, simulated one by one. tests/support/vectors/exchange.json covers the other patterns.
 #include "stakemine/network/exchange_pattern.hpp"
 
 #include "stakemine/network/fluid_simulation.hpp"

@@ -6,7 +6,7 @@
 #include "stakemine/network/fluid_system.hpp"
 
 #include "network/water_filling.hpp"
-#include "reference/fluid_reference.hpp"
+#include "support/reference/fluid_reference.hpp"
 
 #include <algorithm>
 #include <cmath>

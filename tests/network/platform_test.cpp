@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Compares with values calculated by hand; tests/vectors/flows.json has values from another simulator.
+// Compares with values calculated by hand; tests/support/vectors/flows.json has values from another simulator.
 #include "stakemine/network/fluid_simulation.hpp"
 
 #include <array>

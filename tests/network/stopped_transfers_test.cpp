@@ -7,7 +7,7 @@
 
 #include "network/changing_hub.hpp"
 #include "network/network_testing.hpp"
-#include "reference/fluid_reference.hpp"
+#include "support/reference/fluid_reference.hpp"
 
 #include <array>
 #include <map>

@@ -4,7 +4,7 @@
 #include "stakemine/network/tree_network.hpp"
 
 #include "network/tree/tree_hops.hpp"
-#include "reference/plain_tree.hpp"
+#include "support/reference/plain_tree.hpp"
 
 #include <cmath>
 #include <numeric>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/privacy/secure_sum.hpp"
 
-#include "reference/masked_sum.hpp"
+#include "support/reference/masked_sum.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

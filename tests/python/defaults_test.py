@@ -7,7 +7,7 @@ import unittest
 
 import stakemine as sm
 
-OLD = pathlib.Path(__file__).resolve().parents[1] / "releases" / "0.15.0" / "folders"
+OLD = pathlib.Path(__file__).resolve().parents[1] / "system/releases" / "0.15.0" / "folders"
 PLAIN = {
     "rounds": 2,
     "task": {"type": "synthetic", "shards": 40, "shard_work": "1 Gflop", "result_size": "10 MB"},

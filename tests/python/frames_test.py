@@ -10,7 +10,7 @@ import warnings
 import pandas as pd
 import stakemine as sm
 
-sys.path.insert(0, str(pathlib.Path(__file__).parents[1] / "tables"))
+sys.path.insert(0, str(pathlib.Path(__file__).parents[1] / "system/tables"))
 from random_table import RandomTable
 from table_files import InFolder
 

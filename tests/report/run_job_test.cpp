@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Tests what every program that starts runs relies on. The command line has its own tests in tests/scenario.
+/// Tests what every program that starts runs relies on. The command line has its own tests in tests/system/scenario.
 #include "stakemine/report/run_job.hpp"
 
 #include "stakemine/core/error.hpp"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs every case of tests/vectors/apportion.json through the library. (Another test runs them through the command
+// Runs every case of tests/support/vectors/apportion.json through the library. (Another test runs them through the command
 // line.)
 #include "stakemine/core/error.hpp"
 #include "stakemine/stake/apportionment.hpp"
@@ -14,7 +14,7 @@ namespace stakemine::stake::apportion_vectors_test {
 namespace {
 
 TEST(ApportionVectors, AllHold) {
-  std::ifstream file(STAKEMINE_SOURCE_DIR "/tests/vectors/apportion.json");
+  std::ifstream file(STAKEMINE_SOURCE_DIR "/tests/support/vectors/apportion.json");
   const auto cases = nlohmann::json::parse(file).at("cases");
   ASSERT_EQ(cases.size(), 65U);
   int refusals = 0;

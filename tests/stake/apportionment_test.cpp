@@ -6,7 +6,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/random.hpp"
 
-#include "reference/apportion_reference.hpp"
+#include "support/reference/apportion_reference.hpp"
 
 #include <cmath>
 #include <functional>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// tests/vectors/game.json has the reference cases of these functions.
+// tests/support/vectors/game.json has the reference cases of these functions.
 #include "stakemine/statistics/paired_gain.hpp"
 
 #include "stakemine/core/random.hpp"

@@ -176,7 +176,7 @@ class Lines(Case):
         said = self.flat(STAR | {"miners": [{"table": table}]}, "2,4", "--repetitions=1")
         self.assertNotIn("replaces the column", said + self.notes)
 
-    def test_the_help_names_the_search_and_has_an_example(self):  # tests/manual/help_test.py runs it.
+    def test_the_help_names_the_search_and_has_an_example(self):  # tests/system/manual/help_test.py runs it.
         said = self.call("scale", "--help")
         self.assertRegex(said, r"search for the best size and settings.* Examples: .* scale .* run sizes/decision.json")
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from study_case import StudyCase
 
-RELEASES = Path(__file__).resolve().parents[1] / "releases"
+RELEASES = Path(__file__).resolve().parents[1] / "system/releases"
 STAKE = {"type": "empirical", "path": "stakes.csv", "column": "stake"}
 NETWORK = {"seed": 1, "rounds": 2, "task": {"type": "synthetic"}, "miners": [{"count": 3, "stake": STAKE}]}
 AXES = [{"pointer": "/network/link/latency", "values": ["1 ms", "5 ms"]}]

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Functions that declare a module and its tests. The declared dependencies define the layers: the link tests link each
-# module only with its dependencies, and tests/contract/source_rules_test checks the includes.
+# module only with its dependencies, and tests/system/contract/source_rules_test checks the includes.
 
 # stakemine_module(NAME name SOURCES file… [SETUP_SOURCES file…] [DEPENDS module…] [LIBRARIES target…]
 #                  [PRIVATE_LIBRARIES target…])

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # The program: main.cpp reads the command line, each subcommand is a file, each topic of `calc` another. The topics are a
-# library of their own, for the Python module and tests/fuzz.
+# library of their own, for the Python module and tests/system/fuzz.
 add_library(stakemine_calc STATIC
   calc/aggregate.cpp calc/apportion.cpp calc/attack.cpp calc/calc.cpp calc/dataset.cpp calc/fairness.cpp calc/flows.cpp
   calc/flows_request.cpp calc/game.cpp calc/preaggregate.cpp calc/value.cpp calc/weighted_median.cpp calc/yuma.cpp

@@ -4,7 +4,7 @@
 ///
 /// The simulated threads are those of the wall-clock runtime: workers that take logical processes from the ready list,
 /// and a timer thread. Mailbox, claim and ready list are the runtime's own code, compiled with atomics that call the
-/// scheduler. Reordering by the memory model is not explored; tests/model_check does that.
+/// scheduler. Reordering by the memory model is not explored; tests/engine/model_check does that.
 #pragma once
 
 #include "stakemine/engine/program.hpp"

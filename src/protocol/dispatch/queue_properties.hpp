@@ -3,8 +3,8 @@
 ///
 /// To add a queue, append a value to `QueueOrder`, describe it in dispatch_config.cpp, and give it a `case` here.
 /// Implement the queue's rule: in `ChunkQueues` if it orders the chunks, or in `Scheduler::chunk` if it sets their
-/// sizes. Add the queue to the random cases in `tests/round/round_cases.cpp`, which checks the invariants. Test the
-/// queue's own rule as `tests/round/guided_test.py` does.
+/// sizes. Add the queue to the random cases in `tests/system/round/round_cases.cpp`, which checks the invariants. Test
+/// the queue's own rule as `tests/system/round/guided_test.py` does.
 #pragma once
 
 #include "stakemine/core/assert.hpp"

@@ -38,7 +38,7 @@ void check_pay(const CheckedRun& run, const LawCheck& law) {
   const std::string& reward = rules.reward.name();
   if (reward != "work" && reward != "work_times_quality") return;
   const std::uint64_t epoch_rounds = rules.rounds_per_epoch.value_or(1);
-  // Asynchronous work is paid by windows of several epochs, which tests/money checks.
+  // Asynchronous work is paid by windows of several epochs, which tests/system/money checks.
   const bool is_exact = reward == "work" && !run.config.protocol.is_asynchronous() && pays_plain_emission(rules) &&
                         run.rounds.size() % epoch_rounds == 0 && (epoch_rounds == 1 || !run.has_leaders());
   const std::vector<double> shares = shares_of_epochs(run, epoch_rounds);

@@ -9,7 +9,7 @@
 #include "protocol/stages/protect_aggregate.hpp"
 #include "protocol/stages/secure_aggregation.hpp"
 #include "protocol/stages/stage_run.hpp"
-#include "reference/masked_sum.hpp"
+#include "support/reference/masked_sum.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
