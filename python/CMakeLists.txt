@@ -47,7 +47,7 @@ target_compile_definitions(stakemine_python PRIVATE STAKEMINE_VERSION="${PROJECT
 # The module only passes calls on, so it needs little optimisation. -Og is too little for its loops over parameters.
 target_compile_options(stakemine_python PRIVATE $<$<CONFIG:Release>:-O1>)
 target_include_directories(stakemine_python PRIVATE ${PROJECT_SOURCE_DIR}/src)
-target_link_libraries(stakemine_python PRIVATE stakemine_calc stakemine_figures stakemine::report fmt::fmt $<TARGET_NAME_IF_EXISTS:stakemine_check_processor>)
+target_link_libraries(stakemine_python PRIVATE stakemine_calc stakemine_figures stakemine::job fmt::fmt $<TARGET_NAME_IF_EXISTS:stakemine_check_processor>)
 if(TARGET stakemine_commands)
   target_link_libraries(stakemine_python PRIVATE stakemine_commands)
   target_compile_definitions(stakemine_python PRIVATE STAKEMINE_HAS_COMMANDS)

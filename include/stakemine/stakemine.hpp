@@ -8,7 +8,6 @@
 #include "stakemine/config/family.hpp"
 #include "stakemine/config/shipped_configs.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/input_notes.hpp"
 #include "stakemine/experiment/config.hpp"
 #include "stakemine/report/catalog.hpp"
 #include "stakemine/report/config_files.hpp"
@@ -30,13 +29,8 @@
 #include "stakemine/report/sweep_job.hpp"
 #include "stakemine/report/whatif_job.hpp"
 
-// Results, and the sentences, tables and pages about them.
+// Results.
 #include "stakemine/experiment/result.hpp"
-#include "stakemine/report/closing_summary.hpp"
-#include "stakemine/report/page.hpp"
-#include "stakemine/report/result_figures.hpp"
-#include "stakemine/report/stored_run.hpp"
-#include "stakemine/report/tables.hpp"
 
 // The families, to which a program may add its own members.
 #include "stakemine/adversary/behavior.hpp"

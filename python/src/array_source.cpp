@@ -2,9 +2,9 @@
 #include "array_source.hpp"
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/python_name.hpp"
 
 #include "arrays.hpp"
+#include "config/python_name.hpp"
 #include "strategies.hpp"
 
 #include <algorithm>

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "calls.hpp"
 
-#include "stakemine/config/python_name.hpp"
-#include "stakemine/core/interruption.hpp"
-
 #include "arrays.hpp"
+#include "config/python_name.hpp"
+#include "core/interruption.hpp"
 
 #include <algorithm>
 #include <atomic>

@@ -2,8 +2,6 @@
 #include "commands.hpp"
 
 #include "stakemine/calc/calc.hpp"
-#include "stakemine/config/json.hpp"
-#include "stakemine/config/table_reader.hpp"
 #include "stakemine/figures.hpp"
 #include "stakemine/report/catalog.hpp"
 #include "stakemine/report/config_files.hpp"
@@ -14,6 +12,9 @@
 #include "stakemine/report/stored_page.hpp"
 #include "stakemine/report/stress_job.hpp"
 
+#include "config/table_format.hpp"
+#include "input/json/json.hpp"
+#include "input/table/table_reader.hpp"
 #include "library_call.hpp"
 #include "strategies.hpp"
 

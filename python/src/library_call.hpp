@@ -2,10 +2,9 @@
 /// Calls the library from Python.
 #pragma once
 
-#include "stakemine/core/input_notes.hpp"
-#include "stakemine/core/interruption.hpp"
-
 #include "calls.hpp"
+#include "core/input_notes.hpp"
+#include "core/interruption.hpp"
 #include "core/printable.hpp"
 
 #include <atomic>

@@ -2,11 +2,11 @@
 #include "members.hpp"
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/members.hpp"
 
 #include "arrays.hpp"
 #include "config/interpreter.hpp"
+#include "input/json/json.hpp"
 #include "python_policy.hpp"
 #include "rule_session.hpp"
 #include "strategies.hpp"

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "python_work.hpp"
 
-#include "stakemine/config/json_writer.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/input/json_writer.hpp"
 
 #include "core/platform/busy_time.hpp"
 #include "tasks/own/own_work_task.hpp"

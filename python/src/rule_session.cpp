@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "rule_session.hpp"
 
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/interruption.hpp"
 
 #include "config/interpreter.hpp"
+#include "core/interruption.hpp"
 #include "core/printable.hpp"
+#include "input/json/json.hpp"
 
 #include <string>
 

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "stakemine/adversary/behavior.hpp"
-#include "stakemine/config/value.hpp"
 #include "stakemine/core/archive.hpp"
+#include "stakemine/input/value.hpp"
 
 #include "calls.hpp"
 

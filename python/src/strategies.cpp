@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "strategies.hpp"
 
-#include "stakemine/adversary/behaviors.hpp"
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/archive.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/input_notes.hpp"
-#include "stakemine/learning/federated_averaging.hpp"
-#include "stakemine/learning/sequential_training.hpp"
 
+#include "adversary/behavior/behaviors.hpp"
 #include "array_source.hpp"
 #include "arrays.hpp"
 #include "config/interpreter.hpp"
+#include "core/input_notes.hpp"
 #include "experiment/config/changed_in_code.hpp"
+#include "learning/training/federated_averaging.hpp"
+#include "learning/training/sequential_training.hpp"
 #include "members.hpp"
 #include "own_task.hpp"
 #include "python_work.hpp"

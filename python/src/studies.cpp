@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Binds the jobs of the studies.
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/report/incentives_job.hpp"
 #include "stakemine/report/plan_job.hpp"
@@ -10,7 +9,9 @@
 #include "stakemine/report/sweep_job.hpp"
 #include "stakemine/report/whatif_job.hpp"
 
+#include "config/json_file.hpp"
 #include "experiment/config/old_formats.hpp"
+#include "input/json/json.hpp"
 #include "study_call.hpp"
 
 #include <cstdint>

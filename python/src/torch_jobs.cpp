@@ -2,9 +2,9 @@
 #include "torch_jobs.hpp"
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/archive.hpp"
 
+#include "input/json/json.hpp"
 #include "torch_model.hpp"
 
 #include <algorithm>

@@ -3,10 +3,10 @@
 /// worker runs the same library code as this process would, so the bits are the same.
 #pragma once
 
-#include "stakemine/learning/external_model.hpp"
 #include "stakemine/learning/training.hpp"
 
 #include "calls.hpp"
+#include "learning/model/external_model.hpp"
 
 #include <cstdint>
 #include <span>

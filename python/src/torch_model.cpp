@@ -2,11 +2,11 @@
 #include "torch_model.hpp"
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/python_name.hpp"
-#include "stakemine/core/interruption.hpp"
-#include "stakemine/learning/sequential_training.hpp"
 
 #include "arrays.hpp"
+#include "config/python_name.hpp"
+#include "core/interruption.hpp"
+#include "learning/training/sequential_training.hpp"
 #include "strategies.hpp"
 #include "torch_jobs.hpp"
 

@@ -3,9 +3,8 @@
 /// and from the arrays of a WorkingModule of `_torch/working_module.py`, and calls its functions.
 #pragma once
 
-#include "stakemine/learning/external_model.hpp"
-
 #include "calls.hpp"
+#include "learning/model/external_model.hpp"
 
 namespace stakemine::python {
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/adversary/behavior.hpp"
 
-#include "stakemine/adversary/behaviors.hpp"
 #include "stakemine/core/assert.hpp"
-#include "stakemine/core/tree_sum.hpp"
 
+#include "adversary/behavior/behaviors.hpp"
 #include "config/member_calls.hpp"
+#include "core/tree_sum.hpp"
 
 #include <utility>
 

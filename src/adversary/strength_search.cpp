@@ -2,7 +2,8 @@
 #include "adversary/strength_search.hpp"
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/core/tree_sum.hpp"
+
+#include "core/tree_sum.hpp"
 
 #include <cmath>
 #include <limits>

@@ -2,8 +2,7 @@
 /// The line search of the attacks with optimal strength.
 #pragma once
 
-#include "stakemine/adversary/behaviors.hpp"
-
+#include "adversary/behavior/behaviors.hpp"
 #include "adversary/directions.hpp"
 
 namespace stakemine::adversary {

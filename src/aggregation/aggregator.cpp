@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/aggregation/aggregator.hpp"
 
-#include "stakemine/aggregation/distance_rules.hpp"
-#include "stakemine/aggregation/location_rules.hpp"
-#include "stakemine/aggregation/rules.hpp"
-#include "stakemine/aggregation/trust_rules.hpp"
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
 
+#include "aggregation/rule/distance_rules.hpp"
+#include "aggregation/rule/location_rules.hpp"
+#include "aggregation/rule/rules.hpp"
+#include "aggregation/rule/trust_rules.hpp"
 #include "aggregation/screening.hpp"
 #include "config/member_calls.hpp"
 

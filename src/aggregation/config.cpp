@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/aggregation/config.hpp"
 
-#include "stakemine/aggregation/pre_aggregators.hpp"
 #include "stakemine/config/description.hpp"
 
 #include "aggregation/pair_distances.hpp"
+#include "aggregation/pre/pre_aggregators.hpp"
 
 #include <algorithm>
 #include <array>

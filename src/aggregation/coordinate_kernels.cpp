@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "aggregation/coordinate_kernels.hpp"
 
-#include "stakemine/core/interruption.hpp"
-#include "stakemine/core/tree_sum.hpp"
+#include "core/interruption.hpp"
+#include "core/tree_sum.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "aggregation/difference_sum.hpp"
 
-#include "stakemine/core/branched_sum.hpp"
-
 #include "aggregation/row_kernels.hpp"
+#include "core/branched_sum.hpp"
 
 #include <algorithm>
 #include <array>

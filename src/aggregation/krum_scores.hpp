@@ -2,9 +2,8 @@
 /// Scores rows by the distances to their nearest neighbours, and selects the rows with the lowest scores.
 #pragma once
 
-#include "stakemine/aggregation/distance_rules.hpp"
-
 #include "aggregation/pair_distances.hpp"
+#include "aggregation/rule/distance_rules.hpp"
 
 #include <cstddef>
 #include <utility>

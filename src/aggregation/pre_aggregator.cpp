@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/aggregation/pre_aggregator.hpp"
 
-#include "stakemine/aggregation/pre_aggregators.hpp"
-#include "stakemine/core/tree_sum.hpp"
-
+#include "aggregation/pre/pre_aggregators.hpp"
 #include "aggregation/row_kernels.hpp"
 #include "aggregation/screening.hpp"
 #include "config/member_calls.hpp"
+#include "core/tree_sum.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -2,7 +2,8 @@
 #include "aggregation/screening.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/tree_sum.hpp"
+
+#include "core/tree_sum.hpp"
 
 #include <algorithm>
 #include <cmath>

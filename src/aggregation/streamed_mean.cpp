@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/aggregation/streamed_mean.hpp"
+#include "aggregation/streamed_mean.hpp"
 
 #include "stakemine/core/archive.hpp"
 

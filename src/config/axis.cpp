@@ -3,12 +3,12 @@
 
 #include "stakemine/config/changes.hpp"
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/json.hpp"
-#include "stakemine/config/units.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/input/units.hpp"
 
-#include "config/known_units.hpp"
 #include "config/value_like.hpp"
+#include "input/json/json.hpp"
+#include "input/text/known_units.hpp"
 
 #include <algorithm>
 #include <array>

@@ -2,19 +2,19 @@
 #include "stakemine/config/codec.hpp"
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/json.hpp"
-#include "stakemine/config/python_name.hpp"
 #include "stakemine/config/schema.hpp"
-#include "stakemine/core/nearest_name.hpp"
 
 #include "config/key_hints.hpp"
 #include "config/parameter_units.hpp"
+#include "config/python_name.hpp"
 #include "config/spellings.hpp"
 #include "config/struct_walk.hpp"
 #include "config/unit_hints.hpp"
 #include "config/written_paths.hpp"
 #include "core/did_you_mean.hpp"
+#include "core/nearest_name.hpp"
 #include "core/normal_path.hpp"
+#include "input/json/json.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/condition.hpp"
 
-#include "stakemine/config/csv.hpp"
-
 #include "config/upper_limit.hpp"
+#include "input/table/csv.hpp"
 
 #include <cmath>
 

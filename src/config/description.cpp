@@ -3,16 +3,16 @@
 
 #include "stakemine/config/family.hpp"
 #include "stakemine/config/quantity.hpp"
-#include "stakemine/core/nearest_name.hpp"
 
-#include "config/document_scope.hpp"
+#include "config/field_entries.hpp"
 #include "config/interpreter.hpp"
 #include "config/key_hints.hpp"
 #include "config/key_places.hpp"
-#include "config/field_entries.hpp"
 #include "config/parameter_units.hpp"
 #include "config/required_text.hpp"
 #include "config/struct_walk.hpp"
+#include "core/nearest_name.hpp"
+#include "input/json/document_scope.hpp"
 
 #include <algorithm>
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/config/distributions.hpp"
-
+#include "config/distributions.hpp"
 #include "config/member_calls.hpp"
 
 #include <cmath>

@@ -3,15 +3,16 @@
 
 #include "stakemine/config/changes.hpp"
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/nearest_name.hpp"
 
+#include "config/json_file.hpp"
 #include "config/key_places.hpp"
 #include "config/spellings.hpp"
 #include "config/stress_file.hpp"
 #include "config/unlisted_choices.hpp"
+#include "core/nearest_name.hpp"
 #include "core/text_stream.hpp"
+#include "input/json/json.hpp"
 
 #include <algorithm>
 #include <map>

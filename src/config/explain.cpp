@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/config/json.hpp"
 #include "stakemine/config/schema.hpp"
 
 #include "config/field_entries.hpp"
+#include "input/json/json.hpp"
 
 #include <algorithm>
 

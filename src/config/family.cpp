@@ -2,19 +2,19 @@
 #include "stakemine/config/family.hpp"
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/python_name.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/nearest_name.hpp"
-#include "stakemine/core/platform.hpp"
 
 #include "config/interpreter.hpp"
 #include "config/key_hints.hpp"
-#include "config/quoted.hpp"
+#include "config/python_name.hpp"
 #include "config/required_text.hpp"
 #include "config/spellings.hpp"
 #include "config/synonyms.hpp"
 #include "config/unlisted_choices.hpp"
 #include "core/did_you_mean.hpp"
+#include "core/nearest_name.hpp"
+#include "core/platform/platform.hpp"
+#include "input/json/quoted.hpp"
 
 #include <algorithm>
 #include <cctype>

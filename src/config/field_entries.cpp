@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "config/field_entries.hpp"
 
-#include "stakemine/config/json.hpp"
-
 #include "config/spellings.hpp"
+#include "input/json/json.hpp"
 
 #include <algorithm>
 #include <string>

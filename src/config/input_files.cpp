@@ -2,10 +2,8 @@
 #include "stakemine/config/input_files.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/platform.hpp"
 
 #include <fmt/core.h>
-#include <sys/stat.h>
 
 namespace stakemine::config {
 namespace {
@@ -19,16 +17,6 @@ void refuse_if_changed(const NamedFile& file, const FileStamp& stamp) {
 }
 
 }  // namespace
-
-FileStamp FileStamp::of(const std::string& file) {
-  struct ::stat about {};
-  if (::stat(file.c_str(), &about) != 0 || !S_ISREG(about.st_mode)) return {};
-  return {.is_regular = true,
-          .device = about.st_dev,
-          .inode = about.st_ino,
-          .bytes = static_cast<std::uint64_t>(about.st_size),
-          .modified_ns = platform::modified_ns(about)};
-}
 
 void InputFiles::add(const std::vector<NamedFile>& files) {
   for (const NamedFile& file : files) {

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "config/key_hints.hpp"
 
-#include "stakemine/config/cell_text.hpp"
-#include "stakemine/config/csv.hpp"
 #include "stakemine/config/family.hpp"
-#include "stakemine/config/json.hpp"
 
 #include "config/field_places.hpp"
 #include "config/key_places.hpp"
 #include "config/synonyms.hpp"
 #include "config/unit_hints.hpp"
 #include "core/did_you_mean.hpp"
+#include "input/json/json.hpp"
+#include "input/table/csv.hpp"
+#include "input/text/cell_text.hpp"
 
 #include <algorithm>
 #include <set>

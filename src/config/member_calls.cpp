@@ -2,8 +2,8 @@
 #include "config/member_calls.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/interruption.hpp"
 
+#include "core/interruption.hpp"
 #include "core/printable.hpp"
 
 #include <cstdlib>

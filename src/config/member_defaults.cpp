@@ -3,9 +3,9 @@
 
 #include "stakemine/config/description.hpp"
 #include "stakemine/config/family.hpp"
-#include "stakemine/config/json.hpp"
 
 #include "config/field_entries.hpp"
+#include "input/json/json.hpp"
 
 #include <vector>
 

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "stakemine/config/forward.hpp"
-#include "stakemine/config/value.hpp"
+#include "stakemine/input/value.hpp"
 
 #include <string_view>
 

@@ -2,6 +2,7 @@
 #include "config/parameter_units.hpp"
 
 #include "config/unit_hints.hpp"
+#include "input/table/table_units.hpp"
 
 namespace stakemine::config {
 

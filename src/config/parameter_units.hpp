@@ -3,7 +3,7 @@
 /// doubt such a number (unit_hints.hpp), it is written with its unit.
 #pragma once
 
-#include "stakemine/config/units.hpp"
+#include "stakemine/input/units.hpp"
 
 #include <string_view>
 #include <utility>

@@ -2,14 +2,14 @@
 #include "stakemine/config/quantity.hpp"
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/distributions.hpp"
 #include "stakemine/config/schema.hpp"
 #include "stakemine/core/error.hpp"
 
-#include "config/quoted.hpp"
+#include "config/distributions.hpp"
 #include "config/spellings.hpp"
 #include "config/struct_walk.hpp"
-#include "config/table/quantity_column.hpp"
+#include "input/json/quoted.hpp"
+#include "input/table/quantity_column.hpp"
 
 #include <array>
 
@@ -41,7 +41,7 @@ std::shared_ptr<const Options> load_column(const void* options, const FieldOptio
   CsvColumn::Options column = static_cast<const CsvColumn::Options&>(*loaded);
   // Random draws need no warning about the order of a log.
   if (std::is_same_v<Options, Empirical::Options> && field == "shard_time" && !column.order_by) column.order_by = "";
-  loaded->values = read_quantity_column(column, cell, field);
+  loaded->values = read_quantity_column(column, {cell.dimension, cell.range}, field);
   return loaded;
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/config/json.hpp"
 #include "stakemine/config/schema.hpp"
+
+#include "input/json/json.hpp"
 
 #include <algorithm>
 #include <map>

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/shipped_configs.hpp"
 
-#include "stakemine/config/json.hpp"
-#include "stakemine/core/nearest_name.hpp"
-
 #include "config/interpreter.hpp"
 #include "config/shipped_hint.hpp"
 #include "core/did_you_mean.hpp"
+#include "core/nearest_name.hpp"
 #include "core/text_stream.hpp"
+#include "input/json/json.hpp"
 
 #include <algorithm>
 #include <filesystem>

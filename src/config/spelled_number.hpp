@@ -4,8 +4,8 @@
 
 #include "stakemine/config/description.hpp"
 
-#include "config/quoted.hpp"
 #include "config/spellings.hpp"
+#include "input/json/quoted.hpp"
 
 #include <optional>
 #include <string>

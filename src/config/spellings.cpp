@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "config/spellings.hpp"
 
-#include "stakemine/config/cell_text.hpp"
-
-#include "config/known_units.hpp"
-#include "config/table/quantity_cells.hpp"
+#include "input/table/quantity_cells.hpp"
+#include "input/text/cell_text.hpp"
+#include "input/text/known_units.hpp"
 
 #include <algorithm>
 #include <array>

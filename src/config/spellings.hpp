@@ -2,8 +2,8 @@
 /// Other spellings of a config's keys, names, numbers and pointers. Each has only one meaning.
 #pragma once
 
-#include "stakemine/config/units.hpp"
-#include "stakemine/config/value.hpp"
+#include "stakemine/input/units.hpp"
+#include "stakemine/input/value.hpp"
 
 #include <cstddef>
 #include <optional>

@@ -2,8 +2,8 @@
 /// Gives one line, instead of one for each key, if a stress file is read as another kind of config.
 #pragma once
 
-#include "stakemine/config/value.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/input/value.hpp"
 
 #include <string>
 

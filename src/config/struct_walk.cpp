@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "config/struct_walk.hpp"
 
-#include "stakemine/config/distributions.hpp"
 #include "stakemine/core/error.hpp"
+
+#include "config/distributions.hpp"
 
 #include <algorithm>
 #include <bit>

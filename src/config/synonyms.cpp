@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "config/synonyms.hpp"
 
-#include "stakemine/config/cell_text.hpp"
+#include "input/text/cell_text.hpp"
 
 #include <array>
 

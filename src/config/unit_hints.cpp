@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "config/unit_hints.hpp"
 
-#include "stakemine/config/cell_text.hpp"
-#include "stakemine/config/table_units.hpp"
-#include "stakemine/core/input_notes.hpp"
-
-#include "config/known_units.hpp"
 #include "core/did_you_mean.hpp"
+#include "core/input_notes.hpp"
+#include "input/table/table_units.hpp"
+#include "input/text/cell_text.hpp"
+#include "input/text/known_units.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -69,15 +68,6 @@ std::string value_with_unit(const Value& value, const KeyWithUnit& key) {
   if (value.is_number()) return fmt::format(R"(, with the value "{} {}")", value.number(), key.unit);
   if (value.is_string() && parse_quantity(value.string(), key.dimension)) return {};
   return fmt::format(R"(, with the unit in each value, as in "5 {}")", key.unit);
-}
-
-std::string_view likely_unit(double value, Dimension dimension, std::string_view field) {
-  constexpr double kMin_bps = 1e5, kMin_flops = 1e6, kLongest_s = 0.999;
-  if (value <= 0) return {};
-  if (dimension == Dimension::bandwidth && value < kMin_bps) return "Mbit/s";
-  if (dimension == Dimension::speed && value < kMin_flops) return "Gflop/s";
-  const bool is_of_link = field.ends_with("latency") || field == "jitter";
-  return dimension == Dimension::duration && is_of_link && value > kLongest_s ? "ms" : "";
 }
 
 void doubt_bare_number(const Value& number, Dimension dimension, const Reader& reader) {

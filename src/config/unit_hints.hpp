@@ -22,9 +22,7 @@ struct KeyWithUnit {
 /// Such as `, with the value "50 ms"`, to follow a suggested key; empty if the value may stay as it is.
 [[nodiscard]] std::string value_with_unit(const Value& value, const KeyWithUnit& key);
 
-/// Empty if real links and machines have this value, with a wide margin. \param field its key, such as "latency".
-[[nodiscard]] std::string_view likely_unit(double value, Dimension dimension, std::string_view field);
-/// Warns if the number at the reader's place has such a likely unit.
+/// Warns if the number at the reader's place has a likely_unit().
 void doubt_bare_number(const Value& number, Dimension dimension, const Reader& reader);
 
 }  // namespace stakemine::config

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "config/unlisted_choices.hpp"
 
-#include "stakemine/config/json.hpp"
-
 #include "config/field_entries.hpp"
-#include "config/pointer_token.hpp"
 #include "config/required_text.hpp"
+#include "input/json/json.hpp"
+#include "input/json/pointer_token.hpp"
 
 #include <span>
 #include <utility>

@@ -2,7 +2,7 @@
 /// Reads and writes numbers in the form of the ends of a range (config/axis.hpp).
 #pragma once
 
-#include "stakemine/config/value.hpp"
+#include "stakemine/input/value.hpp"
 
 #include <functional>
 #include <optional>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/consensus/proposer_rotation.hpp"
+#include "consensus/proposer_rotation.hpp"
 
 #include "stakemine/core/assert.hpp"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/consensus/quorum.hpp"
+#include "consensus/quorum.hpp"
 
 #include "stakemine/core/assert.hpp"
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/consensus/rater.hpp"
 
-#include "stakemine/consensus/ranking_rater.hpp"
-#include "stakemine/consensus/recorded_rater.hpp"
 #include "stakemine/core/assert.hpp"
 
 #include "config/member_calls.hpp"
+#include "consensus/rater/ranking_rater.hpp"
+#include "consensus/rater/recorded_rater.hpp"
 
 #include <algorithm>
 #include <cmath>

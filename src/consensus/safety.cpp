@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/consensus/safety.hpp"
+#include "consensus/safety.hpp"
 
 namespace stakemine::consensus {
 

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/assert.hpp"
 
-#include "stakemine/core/assertion_context.hpp"
-
+#include "core/assertion_context.hpp"
 #include "core/illegal_input.hpp"
 
 #include <atomic>

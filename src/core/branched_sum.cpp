@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/core/branched_sum.hpp"
+#include "core/branched_sum.hpp"
 
 #include "stakemine/core/archive.hpp"
-#include "stakemine/core/interruption.hpp"
 #include "stakemine/core/ranks.hpp"
-#include "stakemine/core/tree_sum.hpp"
+
+#include "core/interruption.hpp"
+#include "core/tree_sum.hpp"
 
 #include <algorithm>
 #include <vector>

@@ -2,8 +2,8 @@
 #include "stakemine/core/byte_source.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/interruption.hpp"
 
+#include "core/interruption.hpp"
 #include "core/out_of_memory.hpp"
 
 #include <algorithm>

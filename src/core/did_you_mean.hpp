@@ -2,7 +2,7 @@
 /// Words the suggestion with which an error answers an unknown name.
 #pragma once
 
-#include "stakemine/core/nearest_name.hpp"
+#include "core/nearest_name.hpp"
 
 namespace stakemine {
 

@@ -2,8 +2,8 @@
 #include "stakemine/core/file_descriptor.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/platform.hpp"
 
+#include "core/platform/platform.hpp"
 #include "core/write_error.hpp"
 
 #include <cerrno>

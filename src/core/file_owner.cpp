@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/core/file_owner.hpp"
+#include "core/file_owner.hpp"
 
 #include "stakemine/core/error.hpp"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/core/input_notes.hpp"
+#include "core/input_notes.hpp"
 
 #include "core/input_transcript.hpp"
 #include "core/input_warnings.hpp"

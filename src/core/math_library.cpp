@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/core/math_library.hpp"
+#include "core/math_library.hpp"
 
 #include "stakemine/core/content_hash.hpp"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include "stakemine/core/free_memory.hpp"
+#include "core/platform/free_memory.hpp"
 
 #include <optional>
 

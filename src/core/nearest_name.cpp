@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/core/nearest_name.hpp"
+#include "core/nearest_name.hpp"
 
 #include <algorithm>
 #include <cctype>

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/owned_folder.hpp"
 
-#include "stakemine/core/file_owner.hpp"
-
+#include "core/file_owner.hpp"
 #include "core/lock_file.hpp"
 #include "core/write_error.hpp"
 

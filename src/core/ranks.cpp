@@ -3,8 +3,9 @@
 
 #include "stakemine/core/archive.hpp"
 #include "stakemine/core/assert.hpp"
-#include "stakemine/core/interruption.hpp"
-#include "stakemine/core/tree_sum.hpp"
+
+#include "core/interruption.hpp"
+#include "core/tree_sum.hpp"
 
 #include <algorithm>
 #include <utility>

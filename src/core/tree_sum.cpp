@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/core/tree_sum.hpp"
+#include "core/tree_sum.hpp"
 
-#include "stakemine/core/interruption.hpp"
+#include "core/interruption.hpp"
 
 #include <algorithm>
 #include <bit>

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/versions.hpp"
 
-#include "stakemine/core/math_library.hpp"
-
+#include "core/math_library.hpp"
 #include "core/python_code.hpp"
 
 #include <algorithm>

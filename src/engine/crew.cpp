@@ -2,8 +2,8 @@
 #include "engine/crew.hpp"
 
 #include "stakemine/core/assert.hpp"
-#include "stakemine/core/interruption.hpp"
 
+#include "core/interruption.hpp"
 #include "engine/parallel_meter.hpp"
 #include "engine/thread_limits.hpp"
 

@@ -4,10 +4,10 @@
 #pragma once
 
 #include "stakemine/core/assert.hpp"
-#include "stakemine/core/assertion_context.hpp"
-#include "stakemine/core/interruption.hpp"
 #include "stakemine/engine/actor.hpp"
 
+#include "core/assertion_context.hpp"
+#include "core/interruption.hpp"
 #include "engine/lp_table.hpp"
 #include "engine/mailbox.hpp"
 #include "engine/open_request.hpp"

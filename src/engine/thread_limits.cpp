@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/thread_limits.hpp"
 
-#include "stakemine/core/input_notes.hpp"
-#include "stakemine/core/interruption.hpp"
-#include "stakemine/core/platform.hpp"
-
+#include "core/input_notes.hpp"
+#include "core/interruption.hpp"
+#include "core/platform/platform.hpp"
 #include "core/platform/thread_room.hpp"
 
 #include <algorithm>

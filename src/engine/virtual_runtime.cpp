@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/engine/event_log.hpp"
 #include "stakemine/engine/runtime.hpp"
 
 #include "engine/crew.hpp"
+#include "engine/event_log.hpp"
 #include "engine/phase_clock.hpp"
 #include "engine/scatter_runner.hpp"
 #include "engine/thread_count.hpp"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/engine/workers.hpp"
+#include "engine/workers.hpp"
 
 #include "stakemine/engine/runtime.hpp"
 

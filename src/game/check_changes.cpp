@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/error.hpp"
-#include "stakemine/game/play.hpp"
 
 #include "game/options.hpp"
+#include "game/play.hpp"
 
 #include <ranges>
 

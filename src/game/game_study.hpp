@@ -3,12 +3,12 @@
 #pragma once
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/input_notes.hpp"
-#include "stakemine/game/play.hpp"
 #include "stakemine/game/report.hpp"
 
+#include "core/input_notes.hpp"
 #include "game/options.hpp"
 #include "game/paired_runs.hpp"
+#include "game/play.hpp"
 #include "game/search.hpp"
 
 #include <functional>

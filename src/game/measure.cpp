@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "game/measure.hpp"
 
-#include "stakemine/core/tree_sum.hpp"
-
+#include "core/tree_sum.hpp"
 #include "game/members.hpp"
 
 #include <algorithm>

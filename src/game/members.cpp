@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "game/members.hpp"
 
-#include "stakemine/core/tree_sum.hpp"
-#include "stakemine/experiment/population.hpp"
+#include "core/tree_sum.hpp"
+#include "experiment/run/population.hpp"
 
 #include <algorithm>
 #include <array>

@@ -2,9 +2,10 @@
 #include "game/options.hpp"
 
 #include "stakemine/adversary/behavior.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/consensus/rater.hpp"
 #include "stakemine/core/assert.hpp"
+
+#include "input/json/json.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns the jobs of PairedRuns into a batch, whose results can travel between ranks.
-#include "stakemine/core/interruption.hpp"
-
+#include "core/interruption.hpp"
 #include "game/paired_runs.hpp"
 #include "study/batch/batch.hpp"
 

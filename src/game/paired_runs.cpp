@@ -3,13 +3,13 @@
 
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/free_memory.hpp"
 #include "stakemine/core/random.hpp"
-#include "stakemine/core/tree_sum.hpp"
-#include "stakemine/experiment/memory.hpp"
-#include "stakemine/experiment/population.hpp"
 
+#include "core/platform/free_memory.hpp"
+#include "core/tree_sum.hpp"
 #include "experiment/config/fixed_defaults.hpp"
+#include "experiment/run/memory.hpp"
+#include "experiment/run/population.hpp"
 #include "game/members.hpp"
 #include "game/options.hpp"
 #include "incentive/token.hpp"

@@ -5,11 +5,12 @@
 
 #include "stakemine/core/archive.hpp"
 #include "stakemine/core/digest.hpp"
-#include "stakemine/experiment/variants.hpp"
 #include "stakemine/game/report.hpp"
 #include "stakemine/statistics/paired_gain.hpp"
 #include "stakemine/study/journal.hpp"
-#include "stakemine/tasks/loaded_data.hpp"
+
+#include "experiment/run/variants.hpp"
+#include "tasks/loaded_data.hpp"
 
 #include <algorithm>
 #include <compare>

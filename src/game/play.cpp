@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/game/play.hpp"
+#include "game/play.hpp"
 
 #include "stakemine/adversary/behavior.hpp"
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/interruption.hpp"
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/learning/config.hpp"
-#include "stakemine/learning/coordinator_placement.hpp"
 
+#include "core/interruption.hpp"
 #include "experiment/config/changed_in_code.hpp"
 #include "experiment/config/fixed_defaults.hpp"
 #include "experiment/config/identity_text.hpp"
@@ -16,6 +15,7 @@
 #include "game/game_study.hpp"
 #include "game/long_run_gain.hpp"
 #include "game/run_forecast.hpp"
+#include "learning/placement/coordinator_placement.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "game/repair_search.hpp"
 
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 
 #include "game/certify.hpp"
 #include "game/members.hpp"
 #include "game/range_ends.hpp"
 #include "game/strategies.hpp"
+#include "input/json/json.hpp"
 
 #include <algorithm>
 #include <array>

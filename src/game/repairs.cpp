@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 
 #include "game/game_study.hpp"
 #include "game/long_run_gain.hpp"
 #include "game/repair_search.hpp"
+#include "input/json/json.hpp"
 
 #include <algorithm>
 #include <cmath>

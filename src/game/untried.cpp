@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Lists what a study does not try, so that its verdict claims no more than it knows.
-#include "stakemine/config/json.hpp"
-
 #include "game/game_study.hpp"
 #include "game/members.hpp"
+#include "input/json/json.hpp"
 
 #include <algorithm>
 #include <map>

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/incentive/agreement.hpp"
+#include "incentive/agreement.hpp"
 
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/radix_sort.hpp"
-#include "stakemine/core/tree_sum.hpp"
 
+#include "core/radix_sort.hpp"
+#include "core/tree_sum.hpp"
 #include "incentive/dot.hpp"
 
 #include <algorithm>

@@ -2,7 +2,7 @@
 /// The dot product of two vectors.
 #pragma once
 
-#include "stakemine/core/tree_sum.hpp"
+#include "core/tree_sum.hpp"
 
 #include <span>
 

@@ -2,8 +2,9 @@
 #include "stakemine/incentive/fairness.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/radix_sort.hpp"
-#include "stakemine/core/tree_sum.hpp"
+
+#include "core/radix_sort.hpp"
+#include "core/tree_sum.hpp"
 
 #include <algorithm>
 #include <cmath>

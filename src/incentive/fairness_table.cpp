@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/nearest_name.hpp"
 #include "stakemine/incentive/fairness.hpp"
 
 #include "core/did_you_mean.hpp"
+#include "core/nearest_name.hpp"
 
 #include <algorithm>
 #include <array>

@@ -2,8 +2,8 @@
 #include "stakemine/incentive/game.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/tree_sum.hpp"
 
+#include "core/tree_sum.hpp"
 #include "incentive/dot.hpp"
 
 #include <algorithm>

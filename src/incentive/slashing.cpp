@@ -4,8 +4,8 @@
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/tree_sum.hpp"
 
+#include "core/tree_sum.hpp"
 #include "incentive/floor_of_share.hpp"
 
 #include <algorithm>

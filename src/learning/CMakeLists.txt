@@ -6,10 +6,8 @@ stakemine_module(NAME learning
     data/dataset.cpp
     data/encode_columns.cpp
     data/hidden_statistics.cpp
-    data/idx_file.cpp
     data/kept_rows.cpp
     data/libsvm_rows.cpp
-    data/line_blocks.cpp
     data/make_classification.cpp
     data/numpy_random.cpp data/permute.cpp
     data/row_block.cpp
@@ -55,7 +53,6 @@ stakemine_module(NAME learning
     data/proposal_sample.cpp
     data/proposal_trial.cpp
     data/repeat_preparation.cpp
-    data/row_ledger.cpp
     data/test_rows.cpp
     data/text_classes.cpp
     data/train_test_split.cpp
@@ -83,8 +80,7 @@ stakemine_module(NAME learning
     data/rating_rows.cpp
     data/libsvm_proposal.cpp
   DEPENDS config core
-  LIBRARIES fmt::fmt
-  PRIVATE_LIBRARIES ZLIB::ZLIB)
+  LIBRARIES fmt::fmt)
 # Allows fused multiply-adds. The order of every sum is explicit in the code and stays the same.
 set_source_files_properties(model/dense_kernels.cpp model/panel_product.cpp model/sparse_kernels.cpp
   PROPERTIES COMPILE_OPTIONS "${STAKEMINE_FUSE_PRODUCTS}")

@@ -2,7 +2,8 @@
 #include "learning/task_codecs.hpp"
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/json.hpp"
+
+#include "input/json/json.hpp"
 
 #include <filesystem>
 

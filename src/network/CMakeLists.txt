@@ -14,7 +14,7 @@ stakemine_module(NAME network
     exchange_pattern.cpp faults_config.cpp full_mesh.cpp graph.cpp network_model.cpp outage.cpp outage/exponential.cpp
     outage/lifetime.cpp outage/shifted_outages.cpp outage/trace.cpp outage/trace_table.cpp
     outage/weibull.cpp outage/window.cpp
-    outage/trace_words.cpp readers/matrix_layout.cpp readers/pair_table.cpp placing.cpp platform.cpp
+    readers/pair_table.cpp placing.cpp platform.cpp
     readers/region_matrix.cpp regions.cpp star.cpp tree/tree.cpp
     readers/link_attributes.cpp readers/topology.cpp readers/whole_graph.cpp
   DEPENDS core config

@@ -3,14 +3,14 @@
 
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/assert.hpp"
-#include "stakemine/core/interruption.hpp"
-#include "stakemine/network/fluid_simulation.hpp"
-#include "stakemine/network/ring.hpp"
-#include "stakemine/network/tree.hpp"
 
 #include "config/member_calls.hpp"
+#include "core/interruption.hpp"
+#include "network/fluid_simulation.hpp"
 #include "network/rings/describe_ring.hpp"
+#include "network/rings/ring.hpp"
 #include "network/rings/ring_paths.hpp"
+#include "network/tree/tree.hpp"
 
 #include <algorithm>
 #include <functional>

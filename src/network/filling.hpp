@@ -3,9 +3,9 @@
 #pragma once
 
 #include "stakemine/core/archive.hpp"
-#include "stakemine/network/fluid_system.hpp"
 
 #include "network/double_double.hpp"
+#include "network/fluid_system.hpp"
 
 #include <vector>
 

@@ -2,8 +2,8 @@
 #include "network/fluid_network.hpp"
 
 #include "stakemine/core/assert.hpp"
-#include "stakemine/core/interruption.hpp"
 
+#include "core/interruption.hpp"
 #include "network/carried_bytes.hpp"
 #include "network/fluid_units.hpp"
 #include "network/sharing/flow_batch.hpp"

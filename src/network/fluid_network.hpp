@@ -4,11 +4,11 @@
 
 #include "stakemine/core/archive.hpp"
 #include "stakemine/network/network_model.hpp"
-#include "stakemine/network/platform.hpp"
 
 #include "network/fluid_traffic.hpp"
 #include "network/handle_index.hpp"
 #include "network/node_bytes.hpp"
+#include "network/platform.hpp"
 
 #include <memory>
 #include <vector>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/network/fluid_simulation.hpp"
+#include "network/fluid_simulation.hpp"
 
 #include "stakemine/core/assert.hpp"
 

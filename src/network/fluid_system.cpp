@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/network/fluid_system.hpp"
+#include "network/fluid_system.hpp"
 
 #include "stakemine/core/archive.hpp"
 #include "stakemine/core/assert.hpp"

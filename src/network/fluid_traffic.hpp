@@ -3,8 +3,8 @@
 #pragma once
 
 #include "stakemine/core/time.hpp"
-#include "stakemine/network/fluid_system.hpp"
 
+#include "network/fluid_system.hpp"
 #include "network/handle_index.hpp"
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/network/gossip_rounds.hpp"
+#include "network/gossip_rounds.hpp"
 
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/random.hpp"

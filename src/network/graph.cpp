@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/network/graph.hpp"
+#include "network/graph.hpp"
 
-#include "stakemine/core/interruption.hpp"
-#include "stakemine/core/nearest_name.hpp"
-#include "stakemine/network/describe_place.hpp"
-
+#include "core/interruption.hpp"
+#include "core/nearest_name.hpp"
 #include "network/describe_hub.hpp"
+#include "network/describe_place.hpp"
 #include "network/fluid_network.hpp"
 #include "network/fluid_units.hpp"
 #include "network/graph_routes.hpp"
+#include "network/readers/whole_graph.hpp"
 #include "network/tcp_field.hpp"
 #include "network/tcp_network.hpp"
-#include "network/readers/whole_graph.hpp"
 
 #include <algorithm>
 #include <set>

@@ -2,7 +2,7 @@
 /// Finds the routes from the hub's node to all other nodes of a graph.
 #pragma once
 
-#include "stakemine/network/graph.hpp"
+#include "network/graph.hpp"
 
 namespace stakemine::network {
 

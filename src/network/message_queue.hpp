@@ -3,9 +3,9 @@
 #pragma once
 
 #include "stakemine/core/blocks.hpp"
-#include "stakemine/core/radix_sort.hpp"
 #include "stakemine/core/time.hpp"
 
+#include "core/radix_sort.hpp"
 #include "network/queue_depth.hpp"
 
 #include <algorithm>

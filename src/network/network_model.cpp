@@ -4,13 +4,13 @@
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/network/full_mesh.hpp"
-#include "stakemine/network/graph.hpp"
-#include "stakemine/network/regions.hpp"
-#include "stakemine/network/star.hpp"
-#include "stakemine/network/tcp.hpp"
 
 #include "config/member_calls.hpp"
 #include "network/describe_hub.hpp"
+#include "network/graph.hpp"
+#include "network/regions.hpp"
+#include "network/star.hpp"
+#include "network/tcp.hpp"
 
 #include <cmath>
 #include <limits>

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/network/placing.hpp"
+#include "network/placing.hpp"
 
-#include "stakemine/config/cell_text.hpp"
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/input_notes.hpp"
-#include "stakemine/core/nearest_name.hpp"
+
+#include "core/input_notes.hpp"
+#include "core/nearest_name.hpp"
+#include "input/text/cell_text.hpp"
 
 #include <algorithm>
 #include <cmath>

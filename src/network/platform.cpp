@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/network/platform.hpp"
+#include "network/platform.hpp"
 
 #include "stakemine/core/assert.hpp"
 

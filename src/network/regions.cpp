@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/network/regions.hpp"
+#include "network/regions.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/interruption.hpp"
-#include "stakemine/network/describe_place.hpp"
 
+#include "core/interruption.hpp"
 #include "network/describe_hub.hpp"
+#include "network/describe_place.hpp"
 #include "network/fluid_network.hpp"
 #include "network/fluid_units.hpp"
 #include "network/star_network.hpp"

@@ -3,8 +3,7 @@
 /// no others.
 #pragma once
 
-#include "stakemine/network/fluid_star.hpp"
-
+#include "network/fluid_star.hpp"
 #include "network/latencies.hpp"
 #include "network/water_filling.hpp"
 

@@ -2,9 +2,9 @@
 #include "stakemine/network/slowdown.hpp"
 
 #include "stakemine/core/assert.hpp"
-#include "stakemine/network/slowdowns.hpp"
 
 #include "config/member_calls.hpp"
+#include "network/slowdowns.hpp"
 
 #include <cmath>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/network/star.hpp"
+#include "network/star.hpp"
 
 #include "stakemine/config/description.hpp"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/network/tcp.hpp"
+#include "network/tcp.hpp"
 
 #include "stakemine/config/description.hpp"
 

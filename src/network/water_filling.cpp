@@ -2,8 +2,9 @@
 #include "network/water_filling.hpp"
 
 #include "stakemine/core/assert.hpp"
-#include "stakemine/core/interruption.hpp"
 #include "stakemine/core/time.hpp"
+
+#include "core/interruption.hpp"
 
 #include <algorithm>
 #include <array>

@@ -2,8 +2,7 @@
 /// The solver of the star: one shared capacity, and fluids with individual bounds.
 #pragma once
 
-#include "stakemine/core/radix_sort.hpp"
-
+#include "core/radix_sort.hpp"
 #include "network/bit_index.hpp"
 #include "network/double_double.hpp"
 #include "network/kinetic_tree.hpp"

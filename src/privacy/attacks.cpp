@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/privacy/attacks.hpp"
+#include "privacy/attacks.hpp"
 
 #include "stakemine/core/assert.hpp"
 

@@ -6,7 +6,7 @@
 /// as one. The records may lie with any miners, so the least noise and the most rounds of all miners count.
 #pragma once
 
-#include "stakemine/privacy/privacy_account.hpp"
+#include "privacy/privacy_account.hpp"
 
 #include <cstdint>
 #include <span>

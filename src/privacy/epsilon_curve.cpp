@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "privacy/epsilon_curve.hpp"
 
-#include "stakemine/core/interruption.hpp"
-
+#include "core/interruption.hpp"
 #include "privacy/epsilon_search.hpp"
 
 #include <algorithm>

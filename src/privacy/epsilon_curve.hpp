@@ -2,7 +2,7 @@
 /// The epsilons of many exposures whose rates and weights follow one quantity, such as the stake.
 #pragma once
 
-#include "stakemine/privacy/accounting.hpp"
+#include "privacy/accounting.hpp"
 
 #include <span>
 #include <vector>

@@ -2,7 +2,7 @@
 /// Finds the epsilons of many similar exposures with a few divergences each.
 #pragma once
 
-#include "stakemine/privacy/accounting.hpp"
+#include "privacy/accounting.hpp"
 
 #include <cstddef>
 #include <functional>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/privacy/fixed_point.hpp"
+#include "privacy/fixed_point.hpp"
 
 #include "stakemine/privacy/secure_sum.hpp"
 

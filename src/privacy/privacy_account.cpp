@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/privacy/privacy_account.hpp"
+#include "privacy/privacy_account.hpp"
 
 #include "stakemine/core/assert.hpp"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/privacy/accounting.hpp"
+#include "privacy/accounting.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -4,7 +4,7 @@
 /// divergences of different releases add up (Mironov 2017, arXiv:1702.07476).
 #pragma once
 
-#include "stakemine/privacy/privacy_account.hpp"
+#include "privacy/privacy_account.hpp"
 
 #include <cstdint>
 #include <map>

@@ -2,8 +2,8 @@
 /// Builds a request in which a miner may have several updates.
 #pragma once
 
-#include "stakemine/protocol/messages.hpp"
-#include "stakemine/protocol/redundancy.hpp"
+#include "protocol/messages.hpp"
+#include "protocol/redundancy.hpp"
 
 #include <cstdint>
 

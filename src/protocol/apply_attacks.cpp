@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/protocol/apply_attacks.hpp"
+#include "protocol/apply_attacks.hpp"
 
-#include "stakemine/core/interruption.hpp"
+#include "core/interruption.hpp"
 
 #include <algorithm>
 #include <map>

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/protocol/assigner.hpp"
+#include "protocol/assigner.hpp"
 
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/random.hpp"
-#include "stakemine/protocol/messages.hpp"
 
 #include "config/member_calls.hpp"
 #include "core/index_blocks.hpp"
 #include "core/repeated_sum.hpp"
+#include "protocol/messages.hpp"
 #include "protocol/nobody_can_work.hpp"
 #include "stake/capped_stakes.hpp"
 #include "stake/weighting/capped_share.hpp"

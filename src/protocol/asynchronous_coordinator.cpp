@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/protocol/asynchronous_coordinator.hpp"
-
-#include "stakemine/protocol/messages.hpp"
+#include "protocol/asynchronous_coordinator.hpp"
 
 #include "protocol/asynchronous/assignment_bodies.hpp"
 #include "protocol/asynchronous/asynchronous_stages.hpp"
 #include "protocol/asynchronous/tied_updates.hpp"
+#include "protocol/asynchronous/work_turns.hpp"
 #include "protocol/in_flight_work.hpp"
 #include "protocol/intermittent_attackers.hpp"
+#include "protocol/messages.hpp"
 #include "protocol/run_parts.hpp"
 #include "protocol/shared_metrics.hpp"
 #include "protocol/transport/post.hpp"
-#include "protocol/asynchronous/work_turns.hpp"
 
 #include <algorithm>
 #include <string>

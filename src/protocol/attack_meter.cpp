@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/protocol/attack_meter.hpp"
+#include "protocol/attack_meter.hpp"
 
 #include "stakemine/core/matrix.hpp"
-#include "stakemine/core/tree_sum.hpp"
+
+#include "core/tree_sum.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -3,7 +3,7 @@
 /// all stages, only evaluate_model changes the model.
 #pragma once
 
-#include "stakemine/protocol/round_stage.hpp"
+#include "protocol/round_stage.hpp"
 
 namespace stakemine::protocol {
 

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/protocol/coordinator.hpp"
+#include "protocol/coordinator.hpp"
 
-#include "stakemine/protocol/messages.hpp"
-
+#include "protocol/messages.hpp"
+#include "protocol/transport/request_conversation.hpp"
 #include "protocol/transport/request_gate.hpp"
 #include "protocol/transport/stage_driver.hpp"
-#include "protocol/transport/request_conversation.hpp"
 #include "protocol/transport/virtual_carrier.hpp"
 
 namespace stakemine::protocol {

@@ -2,8 +2,8 @@
 #include "protocol/differential_privacy.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/tree_sum.hpp"
 
+#include "core/tree_sum.hpp"
 #include "protocol/exchange/side_channel.hpp"
 
 #include <algorithm>

@@ -3,13 +3,13 @@
 /// hides it, and the privacy that has been lost.
 #pragma once
 
-#include "stakemine/protocol/assigner.hpp"
-#include "stakemine/protocol/privacy_setup.hpp"
 #include "stakemine/protocol/workload.hpp"
 
 #include "privacy/budgeted_loss.hpp"
 #include "privacy/total_loss.hpp"
+#include "protocol/assigner.hpp"
 #include "protocol/exchange/releases.hpp"
+#include "protocol/privacy_setup.hpp"
 
 #include <optional>
 #include <vector>

@@ -2,7 +2,8 @@
 #include "stakemine/protocol/exchange_config.hpp"
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/network/tree.hpp"
+
+#include "network/tree/tree.hpp"
 
 #include <algorithm>
 #include <utility>

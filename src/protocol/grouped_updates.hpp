@@ -2,7 +2,7 @@
 /// Groups updates by a key, such as their shards or their miner.
 #pragma once
 
-#include "stakemine/core/radix_sort.hpp"
+#include "core/radix_sort.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/in_flight_work.hpp"
 
-#include "stakemine/core/radix_sort.hpp"
 #include "stakemine/network/message_faults.hpp"
 
+#include "core/radix_sort.hpp"
 #include "protocol/shared_metrics.hpp"
 
 #include <algorithm>

@@ -4,11 +4,11 @@
 
 #include "stakemine/engine/scatter_gather.hpp"
 #include "stakemine/protocol/protocol_config.hpp"
-#include "stakemine/protocol/round_state.hpp"
 
 #include "protocol/asynchronous/owed_work.hpp"
 #include "protocol/asynchronous/step_matching.hpp"
 #include "protocol/asynchronous/work_turns.hpp"
+#include "protocol/round_state.hpp"
 
 #include <cstdint>
 #include <map>

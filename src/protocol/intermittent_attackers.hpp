@@ -3,7 +3,8 @@
 #pragma once
 
 #include "stakemine/protocol/population.hpp"
-#include "stakemine/protocol/round_state.hpp"
+
+#include "protocol/round_state.hpp"
 
 #include <cstdint>
 #include <vector>

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/protocol/link_delay.hpp"
+#include "protocol/link_delay.hpp"
 
-#include "stakemine/network/tcp.hpp"
-#include "stakemine/protocol/messages.hpp"
-
+#include "network/tcp.hpp"
+#include "protocol/messages.hpp"
 #include "protocol/transport/hub_route.hpp"
 
 #include <algorithm>

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/miner.hpp"
 
-#include "stakemine/protocol/link_delay.hpp"
-
 #include "protocol/dispatch/shard_lengths.hpp"
 #include "protocol/exchange/releases.hpp"
+#include "protocol/link_delay.hpp"
 #include "protocol/miner_clocks.hpp"
 
 #include <algorithm>

@@ -11,11 +11,11 @@
 #pragma once
 
 #include "stakemine/protocol/population.hpp"
-#include "stakemine/protocol/round_state.hpp"
 #include "stakemine/protocol/workload.hpp"
 
 #include "protocol/books/node_faults.hpp"
 #include "protocol/books/open_assignment.hpp"
+#include "protocol/round_state.hpp"
 
 #include <cstddef>
 #include <optional>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/miner_clocks.hpp"
 
-#include "stakemine/protocol/messages.hpp"
+#include "protocol/messages.hpp"
 
 #include <algorithm>
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/protocol/nodes.hpp"
+#include "protocol/nodes.hpp"
 
 #include "stakemine/core/assert.hpp"
-#include "stakemine/core/now_ns.hpp"
-#include "stakemine/protocol/messages.hpp"
 
+#include "core/platform/now_ns.hpp"
+#include "protocol/messages.hpp"
 #include "protocol/transport/request_gate.hpp"
 #include "protocol/waits/critical_path.hpp"
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/protocol/protocol_run.hpp"
+#include "protocol/protocol_run.hpp"
 
-#include "stakemine/protocol/asynchronous_coordinator.hpp"
-#include "stakemine/protocol/coordinator.hpp"
 #include "stakemine/protocol/model_workload.hpp"
-#include "stakemine/protocol/nodes.hpp"
 
+#include "protocol/asynchronous_coordinator.hpp"
 #include "protocol/build_pipeline.hpp"
+#include "protocol/coordinator.hpp"
 #include "protocol/live/live_run.hpp"
+#include "protocol/nodes.hpp"
 #include "protocol/run_parts.hpp"
 #include "protocol/transport/engine_post.hpp"
 #include "protocol/transport/request_conversation.hpp"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/protocol/redundancy.hpp"
+#include "protocol/redundancy.hpp"
 
 #include "core/tie_rank.hpp"
 #include "protocol/append_update.hpp"

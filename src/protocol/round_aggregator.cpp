@@ -2,8 +2,9 @@
 #include "protocol/round_aggregator.hpp"
 
 #include "stakemine/engine/actor.hpp"
-#include "stakemine/network/tree_network.hpp"
-#include "stakemine/protocol/apply_attacks.hpp"
+
+#include "network/tree/tree_network.hpp"
+#include "protocol/apply_attacks.hpp"
 
 #include <algorithm>
 #include <optional>

@@ -6,10 +6,10 @@
 #include "stakemine/aggregation/config.hpp"
 #include "stakemine/core/archive.hpp"
 #include "stakemine/protocol/population.hpp"
-#include "stakemine/protocol/round_state.hpp"
 
 #include "protocol/exchange/gossip_rule.hpp"
 #include "protocol/exchange/tree_rule.hpp"
+#include "protocol/round_state.hpp"
 
 #include <cstddef>
 #include <cstdint>

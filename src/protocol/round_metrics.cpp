@@ -3,7 +3,8 @@
 
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/nearest_name.hpp"
+
+#include "core/nearest_name.hpp"
 
 #include <algorithm>
 #include <bit>

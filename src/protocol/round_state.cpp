@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/protocol/round_state.hpp"
+#include "protocol/round_state.hpp"
 
 #include "protocol/transport/request_gate.hpp"
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/protocol/update_store.hpp"
 
-#include "stakemine/aggregation/streamed_mean.hpp"
 #include "stakemine/core/assert.hpp"
 #include "stakemine/protocol/model_workload.hpp"
 
+#include "aggregation/streamed_mean.hpp"
 #include "protocol/as_model_workload.hpp"
 #include "protocol/grouped_updates.hpp"
 

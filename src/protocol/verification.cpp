@@ -3,9 +3,9 @@
 
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/assert.hpp"
-#include "stakemine/protocol/overlap_verification.hpp"
 
 #include "config/member_calls.hpp"
+#include "protocol/checks/overlap_verification.hpp"
 
 #include <algorithm>
 #include <cmath>

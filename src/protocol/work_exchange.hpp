@@ -7,17 +7,17 @@
 #include "stakemine/engine/scatter_gather.hpp"
 #include "stakemine/network/tcp_config.hpp"
 #include "stakemine/protocol/population.hpp"
-#include "stakemine/protocol/round_stage.hpp"
-#include "stakemine/protocol/round_state.hpp"
 #include "stakemine/protocol/workload.hpp"
 
-#include "protocol/miner.hpp"
 #include "protocol/books/ended_assignment.hpp"
 #include "protocol/books/held_results.hpp"
 #include "protocol/books/model_holders.hpp"
 #include "protocol/books/open_assignment.hpp"
 #include "protocol/books/work_book.hpp"
 #include "protocol/books/work_tally.hpp"
+#include "protocol/miner.hpp"
+#include "protocol/round_stage.hpp"
+#include "protocol/round_state.hpp"
 
 #include <cstddef>
 #include <cstdint>

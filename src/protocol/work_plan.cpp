@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/protocol/work_plan.hpp"
 
-#include "stakemine/protocol/messages.hpp"
+#include "protocol/messages.hpp"
 
 namespace stakemine::protocol {
 

@@ -15,7 +15,8 @@ stakemine_module(NAME report
     answer/change_names.cpp
     answer/choice.cpp
     answer/comparison.cpp
-    answer/decision_effects.cpp answer/decision_notes.cpp
+    answer/decision_effects.cpp
+    answer/decision_notes.cpp
     answer/design_findings.cpp
     answer/designs.cpp
     answer/finding.cpp
@@ -32,8 +33,8 @@ stakemine_module(NAME report
     answer/run_rows.cpp
     answer/scale.cpp
     answer/scale_curve.cpp
-    answer/scale_size.cpp
     answer/scale_decision.cpp
+    answer/scale_size.cpp
     answer/stress.cpp
     answer/stress_comparison.cpp
     answer/sweep.cpp
@@ -41,58 +42,6 @@ stakemine_module(NAME report
     answer/untried_designs.cpp
     answer/verdicts.cpp
     answer/wait_words.cpp
-    inspect/file_kind.cpp
-    inspect/inspection.cpp
-    inspect/inventory.cpp
-    inspect/node_columns.cpp
-    inspect/node_proposal.cpp
-    inspect/ping_proposal.cpp
-    inspect/ping_summary.cpp
-    inspect/proposal.cpp
-    inspect/task_proposal.cpp
-    inspect/topology_proposal.cpp
-    inspect/trace_proposal.cpp
-    inspect/weight_proposal.cpp
-    job/catalog.cpp
-    job/conclusions.cpp
-    job/config_files.cpp
-    job/design_files.cpp
-    job/folder_diff.cpp
-    job/incentives_job.cpp
-    job/incentives_report.cpp
-    job/old_conclusions.cpp
-    job/own_figures.cpp
-    job/plan_job.cpp
-    job/plan_report.cpp
-    job/prediction.cpp
-    job/profile_job.cpp
-    job/run_files.cpp
-    job/run_job.cpp
-    job/repeated_run.cpp
-    job/run_place.cpp
-    job/same_ranks.cpp
-    job/scale_advice.cpp
-    job/scale_extension.cpp
-    job/scale_job.cpp
-    job/scale_report.cpp
-    job/show.cpp
-    job/sizing_job.cpp
-    job/sizing_report.cpp
-    job/stored_base.cpp
-    job/stored_history.cpp
-    job/stored_page.cpp
-    job/stress_job.cpp
-    job/stress_limits.cpp
-    job/stress_repetitions.cpp
-    job/stress_report.cpp
-    job/study_session.cpp
-    job/sweep_advice.cpp
-    job/sweep_extension.cpp
-    job/sweep_job.cpp
-    job/sweep_report.cpp
-    job/whatif.cpp
-    job/whatif_job.cpp
-    job/work_metric_names.cpp
     page_data/comparison.cpp
     page_data/design_page.cpp
     page_data/incentives_json.cpp
@@ -111,7 +60,19 @@ stakemine_module(NAME report
     page_data/stored_stress.cpp
     page_data/sweep_page.cpp
     page_data/waits_data.cpp
-    page_data/whatif_page.cpp
+    results/conclusions.cpp
+    results/design_files.cpp
+    results/incentives_report.cpp
+    results/old_conclusions.cpp
+    results/plan_report.cpp
+    results/run_files.cpp
+    results/scale_advice.cpp
+    results/scale_report.cpp
+    results/sizing_report.cpp
+    results/stored_base.cpp
+    results/stress_report.cpp
+    results/sweep_advice.cpp
+    results/sweep_report.cpp
     store/advice.cpp
     store/create_parents.cpp
     store/csv_writer.cpp

@@ -3,9 +3,9 @@
 
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/random.hpp"
-#include "stakemine/stake/apportionment_rules.hpp"
 
 #include "config/member_calls.hpp"
+#include "stake/allocation/apportionment_rules.hpp"
 
 #include <algorithm>
 #include <array>

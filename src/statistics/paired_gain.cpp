@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/statistics/paired_gain.hpp"
 
-#include "core/special_functions.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/tree_sum.hpp"
+
+#include "core/special_functions.hpp"
+#include "core/tree_sum.hpp"
 
 #include <algorithm>
 #include <array>

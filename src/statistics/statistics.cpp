@@ -3,7 +3,8 @@
 
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/random.hpp"
-#include "stakemine/core/tree_sum.hpp"
+
+#include "core/tree_sum.hpp"
 
 #include <algorithm>
 #include <cmath>

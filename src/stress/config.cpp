@@ -2,8 +2,10 @@
 #include "stakemine/stress/config.hpp"
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
+
+#include "config/json_file.hpp"
+#include "input/json/json.hpp"
 
 #include <fmt/core.h>
 

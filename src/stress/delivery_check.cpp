@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stress/delivery_check.hpp"
 
-#include "stakemine/experiment/population.hpp"
+#include "experiment/run/population.hpp"
 
 #include <fmt/core.h>
 

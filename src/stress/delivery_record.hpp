@@ -2,9 +2,10 @@
 /// Checks rounds with faults by an independent record of the delivered messages.
 #pragma once
 
-#include "stakemine/engine/event_log.hpp"
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/stress/verdicts.hpp"
+
+#include "engine/event_log.hpp"
 
 #include <cstdint>
 #include <map>

@@ -2,9 +2,9 @@
 #include "stakemine/stress/load.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/stress/loads.hpp"
 
 #include "config/member_calls.hpp"
+#include "stress/load/loads.hpp"
 
 #include <algorithm>
 

@@ -10,13 +10,13 @@
 #pragma once
 
 #include "stakemine/stress/stress.hpp"
-#include "stakemine/tasks/loaded_data.hpp"
 
 #include "stress/checked_history.hpp"
 #include "stress/node_watch.hpp"
 #include "stress/recording_text.hpp"
 #include "stress/simulate_trial.hpp"
 #include "stress/time_limit.hpp"
+#include "tasks/loaded_data.hpp"
 
 namespace stakemine::stress {
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/error.hpp"
 #include "stakemine/engine/runtime.hpp"
-#include "stakemine/stress/loads.hpp"
 #include "stakemine/stress/stress.hpp"
 
 #include "stress/engine_checks.hpp"
+#include "stress/load/loads.hpp"
 #include "stress/load_state.hpp"
 #include "stress/result_checks.hpp"
 #include "stress/time_limit.hpp"

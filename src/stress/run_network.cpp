@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/error.hpp"
-#include "stakemine/engine/workers.hpp"
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/stress/stress.hpp"
 
+#include "engine/workers.hpp"
 #include "experiment/config/defaults.hpp"
 #include "stress/checked_history.hpp"
 #include "stress/delivery_record.hpp"

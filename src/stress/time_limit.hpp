@@ -3,8 +3,9 @@
 #pragma once
 
 #include "stakemine/core/ids.hpp"
-#include "stakemine/core/now_ns.hpp"
-#include "stakemine/engine/ticker.hpp"
+
+#include "core/platform/now_ns.hpp"
+#include "engine/ticker.hpp"
 
 #include <algorithm>
 #include <limits>

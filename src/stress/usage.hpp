@@ -2,11 +2,11 @@
 /// Measures the CPU time, memory and context switches of this process.
 #pragma once
 
-#include "stakemine/core/now_ns.hpp"
-#include "stakemine/engine/ticker.hpp"
 #include "stakemine/stress/stress.hpp"
 
 #include "core/platform/busy_time.hpp"
+#include "core/platform/now_ns.hpp"
+#include "engine/ticker.hpp"
 
 #include <algorithm>
 

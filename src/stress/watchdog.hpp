@@ -2,8 +2,9 @@
 /// Checks the progress of a run ten times per second, and stops it if there is none.
 #pragma once
 
-#include "stakemine/engine/ticker.hpp"
 #include "stakemine/stress/stress.hpp"
+
+#include "engine/ticker.hpp"
 
 #include <atomic>
 #include <cstdint>

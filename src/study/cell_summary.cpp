@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/study/cell_summary.hpp"
 
-#include "stakemine/engine/workers.hpp"
-
+#include "engine/workers.hpp"
 #include "study/judge/figure_estimate.hpp"
 
 #include <algorithm>

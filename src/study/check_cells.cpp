@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/free_memory.hpp"
-#include "stakemine/core/input_notes.hpp"
-#include "stakemine/engine/workers.hpp"
 #include "stakemine/study/study.hpp"
 
+#include "core/input_notes.hpp"
 #include "core/out_of_memory.hpp"
+#include "core/platform/free_memory.hpp"
+#include "engine/workers.hpp"
 #include "experiment/config/data_audience.hpp"
 #include "experiment/resources/feature_memory.hpp"
 #include "study/batch/together.hpp"

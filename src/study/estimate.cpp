@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/study/estimate.hpp"
 
-#include "stakemine/experiment/memory.hpp"
-
 #include "experiment/resources/slow_parts.hpp"
+#include "experiment/run/memory.hpp"
 #include "tasks/draw_lengths.hpp"
 
 #include <algorithm>

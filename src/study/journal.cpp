@@ -4,9 +4,9 @@
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/file_descriptor.hpp"
-#include "stakemine/core/now_ns.hpp"
 #include "stakemine/core/versions.hpp"
 
+#include "core/platform/now_ns.hpp"
 #include "core/write_error.hpp"
 #include "study/old_formats.hpp"
 

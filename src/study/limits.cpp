@@ -2,12 +2,12 @@
 #include "stakemine/study/limits.hpp"
 
 #include "stakemine/core/assert.hpp"
-#include "stakemine/experiment/population.hpp"
 #include "stakemine/statistics/statistics.hpp"
 #include "stakemine/study/scale.hpp"
 
 #include "core/input_transcript.hpp"
 #include "experiment/config/usable_cores.hpp"
+#include "experiment/run/population.hpp"
 #include "study/scale/changes/change.hpp"
 #include "study/scale/changes/graph_changes.hpp"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/process_meter.hpp"
 
-#include "stakemine/core/platform.hpp"
+#include "core/platform/platform.hpp"
 
 #include <ctime>
 

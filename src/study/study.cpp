@@ -3,15 +3,14 @@
 
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/interruption.hpp"
-#include "stakemine/core/platform.hpp"
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/protocol/round_history.hpp"
 #include "stakemine/study/journal.hpp"
-#include "stakemine/tasks/loaded_data.hpp"
 
+#include "core/interruption.hpp"
 #include "core/memory_limit.hpp"
 #include "core/out_of_memory.hpp"
+#include "core/platform/platform.hpp"
 #include "core/quoted_cells.hpp"
 #include "engine/thread_limits.hpp"
 #include "experiment/run/simulate_as_is.hpp"
@@ -27,6 +26,7 @@
 #include "study/process_meter.hpp"
 #include "study/runs/random_draws.hpp"
 #include "study/runs/search_trials.hpp"
+#include "tasks/loaded_data.hpp"
 
 #include <algorithm>
 #include <charconv>

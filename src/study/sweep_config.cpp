@@ -2,12 +2,13 @@
 #include "stakemine/study/sweep_config.hpp"
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/config/shipped_configs.hpp"
 #include "stakemine/core/error.hpp"
 
+#include "config/json_file.hpp"
 #include "config/stress_file.hpp"
 #include "core/platform/code_file.hpp"
+#include "input/json/json.hpp"
 
 #include <algorithm>
 

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The part of LearningWorkload that measures what clipping leaves of the class weights.
-#include "stakemine/core/tree_sum.hpp"
-#include "stakemine/tasks/learning_workload.hpp"
-
+#include "core/tree_sum.hpp"
+#include "tasks/learning_workload.hpp"
 #include "tasks/model_buffers.hpp"
 
 #include <algorithm>

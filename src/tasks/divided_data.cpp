@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/tasks/divided_data.hpp"
+#include "tasks/divided_data.hpp"
 
 #include "stakemine/core/archive.hpp"
 #include "stakemine/core/digest.hpp"
-#include "stakemine/learning/evaluate_rows.hpp"
+
+#include "learning/model/evaluate_rows.hpp"
 
 #include <algorithm>
 #include <numeric>

@@ -2,8 +2,9 @@
 #include "tasks/draw_lengths.hpp"
 
 #include "stakemine/core/assert.hpp"
-#include "stakemine/core/interruption.hpp"
 #include "stakemine/core/random.hpp"
+
+#include "core/interruption.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -2,9 +2,9 @@
 /// Keeps the state of an external model beside its parameters: the buffers, and the model's own metrics.
 #pragma once
 
-#include "stakemine/learning/external_model.hpp"
 #include "stakemine/tasks/task.hpp"
 
+#include "learning/model/external_model.hpp"
 #include "tasks/group_models.hpp"
 #include "tasks/model_buffers.hpp"
 

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "stakemine/core/matrix.hpp"
-#include "stakemine/network/gossip_rounds.hpp"
 
+#include "network/gossip_rounds.hpp"
 #include "protocol/exchange/gossip_models.hpp"
 #include "tasks/miner_models.hpp"
 

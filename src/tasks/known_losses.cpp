@@ -2,8 +2,9 @@
 #include "tasks/known_losses.hpp"
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/digest.hpp"
+
+#include "input/json/json.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The part of LearningWorkload that measures the model after a round.
 #include "stakemine/learning/classifier_scores.hpp"
-#include "stakemine/learning/evaluate_rows.hpp"
-#include "stakemine/tasks/learning_workload.hpp"
 
+#include "learning/model/evaluate_rows.hpp"
+#include "tasks/learning_workload.hpp"
 #include "tasks/model_buffers.hpp"
 #include "tasks/task_settings.hpp"
 #include "tasks/test_outputs.hpp"

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/tasks/learning_workload.hpp"
+#include "tasks/learning_workload.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/learning/row_block.hpp"
-#include "stakemine/learning/sequential_training.hpp"
-#include "stakemine/privacy/attacks.hpp"
 #include "stakemine/protocol/work_plan.hpp"
 
+#include "learning/data/row_block.hpp"
+#include "learning/training/sequential_training.hpp"
+#include "privacy/attacks.hpp"
 #include "tasks/external_state.hpp"
 #include "tasks/known_losses.hpp"
 #include "tasks/matched_steps.hpp"

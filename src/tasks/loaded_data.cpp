@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/tasks/loaded_data.hpp"
+#include "tasks/loaded_data.hpp"
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/json.hpp"
-#include "stakemine/core/free_memory.hpp"
-#include "stakemine/core/input_notes.hpp"
 
+#include "core/input_notes.hpp"
 #include "core/input_warnings.hpp"
+#include "core/platform/free_memory.hpp"
+#include "input/json/json.hpp"
 #include "tasks/known_losses.hpp"
 
 #include <algorithm>

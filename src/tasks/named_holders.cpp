@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tasks/named_holders.hpp"
 
-#include "stakemine/config/cell_text.hpp"
-#include "stakemine/core/input_notes.hpp"
+#include "core/input_notes.hpp"
+#include "input/text/cell_text.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/tasks/poisoned_rows.hpp"
+#include "tasks/poisoned_rows.hpp"
 
 #include <algorithm>
 #include <cmath>

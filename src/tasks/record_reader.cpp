@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tasks/record_reader.hpp"
 
-#include "stakemine/privacy/attacks.hpp"
+#include "privacy/attacks.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/description.hpp"
-#include "stakemine/tasks/loaded_data.hpp"
-#include "stakemine/tasks/row_times_stake_workload.hpp"
 #include "stakemine/tasks/task.hpp"
+
+#include "tasks/loaded_data.hpp"
+#include "tasks/row_times_stake_workload.hpp"
 
 #include <fmt/core.h>
 

@@ -2,9 +2,8 @@
 /// The task "timing" with `shards`: the coordinator cuts one global batch into micro-batches, and hands them out.
 #pragma once
 
-#include "stakemine/tasks/timing_workload.hpp"
-
 #include "core/byte_count.hpp"
+#include "tasks/timing_workload.hpp"
 
 #include <utility>
 

@@ -2,12 +2,12 @@
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/stake/apportionment.hpp"
-#include "stakemine/tasks/synthetic_workload.hpp"
 #include "stakemine/tasks/task.hpp"
 
 #include "tasks/draw_lengths.hpp"
 #include "tasks/number_or_distribution.hpp"
 #include "tasks/reference_speed_field.hpp"
+#include "tasks/synthetic_workload.hpp"
 
 #include <algorithm>
 #include <cstdlib>

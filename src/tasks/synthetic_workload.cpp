@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/tasks/synthetic_workload.hpp"
+#include "tasks/synthetic_workload.hpp"
 
 #include "core/byte_count.hpp"
 #include "protocol/dispatch/shard_lengths.hpp"

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/tasks/task.hpp"
 
-#include "stakemine/tasks/timing_task.hpp"
-
 #include "tasks/own/own_work_task.hpp"
+#include "tasks/timing_task.hpp"
 
 namespace stakemine::tasks {
 

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tasks/task_classes.hpp"
 
-#include "stakemine/config/cell_text.hpp"
-#include "stakemine/config/csv.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/nearest_name.hpp"
+
+#include "core/nearest_name.hpp"
+#include "input/table/csv.hpp"
+#include "input/text/cell_text.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/tasks/divided_data.hpp"
 #include "stakemine/tasks/task.hpp"
+
+#include "tasks/divided_data.hpp"
 
 #include <utility>
 

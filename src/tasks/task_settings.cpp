@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tasks/task_settings.hpp"
 
-#include "stakemine/config/cell_text.hpp"
 #include "stakemine/core/error.hpp"
 
+#include "input/text/cell_text.hpp"
 #include "tasks/task_classes.hpp"
 #include "tasks/test_outputs.hpp"
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/tasks/update_workload.hpp"
 
-#include "stakemine/core/tree_sum.hpp"
-#include "stakemine/learning/clipping.hpp"
-#include "stakemine/learning/scaffold.hpp"
 #include "stakemine/protocol/work_plan.hpp"
 
+#include "core/tree_sum.hpp"
+#include "learning/training/clipping.hpp"
+#include "learning/training/scaffold.hpp"
 #include "tasks/group_models.hpp"
 #include "tasks/model_broadcast.hpp"
 #include "tasks/own_models.hpp"

@@ -2,9 +2,11 @@
 // Runs the reference vectors of behaviours that need no rule. tests/system/scenario runs all of them.
 #include "stakemine/adversary/behavior.hpp"
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/config/reader.hpp"
 #include "stakemine/core/error.hpp"
+
+#include "config/json_file.hpp"
+#include "input/json/json.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/adversary/behaviors.hpp"
+#include "adversary/behavior/behaviors.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compares attacks on updates with figures worked out by hand.
-#include "stakemine/adversary/behaviors.hpp"
+#include "adversary/behavior/behaviors.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/aggregation/config.hpp"
-#include "stakemine/aggregation/rules.hpp"
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/config/reader.hpp"
 #include "stakemine/core/error.hpp"
 
 #include "aggregation/aggregation_testing.hpp"
+#include "aggregation/rule/rules.hpp"
+#include "input/json/json.hpp"
 
 #include <fmt/core.h>
 #include <gmock/gmock.h>

@@ -2,11 +2,12 @@
 // Runs the reference vectors, read like the section of a request.
 #include "stakemine/aggregation/config.hpp"
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/config/reader.hpp"
 #include "stakemine/core/error.hpp"
 
 #include "aggregation/aggregation_testing.hpp"
+#include "config/json_file.hpp"
+#include "input/json/json.hpp"
 
 #include <cmath>
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Checks what every aggregation rule guarantees, and what theory guarantees for each.
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/config/reader.hpp"
 #include "stakemine/core/error.hpp"
 
 #include "aggregation/aggregation_testing.hpp"
+#include "input/json/json.hpp"
 #include "support/block_runners.hpp"
 
 #include <cmath>

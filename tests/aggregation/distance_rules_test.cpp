@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compares distance rules with their plain forms on replicated rows, and tests cases that random rows do not cover.
-#include "stakemine/aggregation/distance_rules.hpp"
+#include "aggregation/rule/distance_rules.hpp"
 
 #include "stakemine/config/reader.hpp"
 #include "stakemine/core/error.hpp"

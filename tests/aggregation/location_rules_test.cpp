@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compares rules that move a point with the conditions of their optimum and with figures worked out by hand.
-#include "stakemine/aggregation/location_rules.hpp"
+#include "aggregation/rule/location_rules.hpp"
 
 #include "stakemine/core/error.hpp"
 

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // With many rows, quantiles come from a histogram. The oracle sorts each coordinate.
-#include "stakemine/aggregation/rules.hpp"
-
 #include "aggregation/aggregation_testing.hpp"
+#include "aggregation/rule/rules.hpp"
 
 #include <algorithm>
 #include <numeric>

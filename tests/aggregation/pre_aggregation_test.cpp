@@ -2,13 +2,13 @@
 // Compares the steps before a rule with the reference vectors and with plain forms, and checks what all steps
 // guarantee.
 #include "stakemine/aggregation/config.hpp"
-#include "stakemine/aggregation/pre_aggregators.hpp"
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/config/reader.hpp"
 #include "stakemine/core/error.hpp"
 
 #include "aggregation/aggregation_testing.hpp"
+#include "aggregation/pre/pre_aggregators.hpp"
+#include "input/json/json.hpp"
 #include "support/reference/distance_rules_reference.hpp"
 
 #include <gmock/gmock.h>

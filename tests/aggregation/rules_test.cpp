@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compares the rules with the plain reference, and tests cases that its replicated rows do not cover.
-#include "stakemine/aggregation/rules.hpp"
-
-#include "stakemine/core/tree_sum.hpp"
-
 #include "aggregation/aggregation_testing.hpp"
+#include "aggregation/rule/rules.hpp"
+#include "core/tree_sum.hpp"
 #include "support/reference/aggregation_reference.hpp"
 
 #include <gmock/gmock.h>

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compares the mean of rows that are computed one by one with the mean of the same rows in a matrix.
-#include "stakemine/aggregation/streamed_mean.hpp"
-
-#include "stakemine/aggregation/rules.hpp"
 #include "stakemine/core/error.hpp"
 
 #include "aggregation/aggregation_testing.hpp"
+#include "aggregation/rule/rules.hpp"
+#include "aggregation/streamed_mean.hpp"
 #include "support/block_runners.hpp"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/aggregation/trust_rules.hpp"
+#include "aggregation/rule/trust_rules.hpp"
 
 #include "stakemine/core/error.hpp"
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compares the reported shares of the rows that a rule used with figures worked out by hand.
 #include "stakemine/aggregation/config.hpp"
-#include "stakemine/aggregation/distance_rules.hpp"
-#include "stakemine/aggregation/location_rules.hpp"
-#include "stakemine/aggregation/pre_aggregators.hpp"
-#include "stakemine/aggregation/rules.hpp"
-#include "stakemine/aggregation/trust_rules.hpp"
 
 #include "aggregation/aggregation_testing.hpp"
+#include "aggregation/pre/pre_aggregators.hpp"
+#include "aggregation/rule/distance_rules.hpp"
+#include "aggregation/rule/location_rules.hpp"
+#include "aggregation/rule/rules.hpp"
+#include "aggregation/rule/trust_rules.hpp"
 
 #include <memory>
 

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 find_package(benchmark REQUIRED)
 set(CMAKE_UNITY_BUILD OFF)  # the peers use the same names
+include_directories(${PROJECT_SOURCE_DIR}/src)
 
 add_executable(yuma_bench yuma_bench.cpp)
 target_link_libraries(yuma_bench PRIVATE stakemine::consensus benchmark::benchmark)
@@ -13,7 +14,6 @@ target_link_libraries(learning_bench PRIVATE stakemine::engine stakemine::learni
 target_compile_definitions(learning_bench PRIVATE STAKEMINE_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
 add_executable(kernels_bench kernels_bench.cpp)
-target_include_directories(kernels_bench PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_link_libraries(kernels_bench PRIVATE stakemine::learning)
 set_source_files_properties(kernels_bench.cpp PROPERTIES COMPILE_OPTIONS "${STAKEMINE_FUSE_PRODUCTS}")
 
@@ -25,14 +25,12 @@ target_link_libraries(apportion_bench PRIVATE stakemine::stake benchmark::benchm
 add_executable(study_bench study_bench.cpp)
 target_link_libraries(study_bench PRIVATE stakemine::study benchmark::benchmark benchmark::benchmark_main)
 add_executable(study_replay_bench study_replay_bench.cpp)
-target_include_directories(study_replay_bench PRIVATE ${PROJECT_SOURCE_DIR}/src)
-target_link_libraries(study_replay_bench PRIVATE stakemine::report fmt::fmt)
+target_link_libraries(study_replay_bench PRIVATE stakemine::job fmt::fmt)
 
 add_executable(own_work_bench own_work_bench.cpp)
 target_include_directories(own_work_bench PRIVATE ${PROJECT_SOURCE_DIR}/docs/examples)
 target_link_libraries(own_work_bench PRIVATE stakemine::experiment TBB::tbb)
 add_executable(own_costs_works own_costs_works.cpp)
-target_include_directories(own_costs_works PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_link_libraries(own_costs_works PRIVATE stakemine::stakemine)
 
 add_executable(faults_bench faults_bench.cpp)
@@ -46,7 +44,7 @@ add_subdirectory(engine)
 find_path(SIMGRID_INCLUDE_DIR simgrid/s4u.hpp)
 find_library(SIMGRID_LIBRARY simgrid)
 add_executable(network_bench network_bench.cpp)
-target_include_directories(network_bench PRIVATE ${PROJECT_SOURCE_DIR}/tests ${PROJECT_SOURCE_DIR}/src)
+target_include_directories(network_bench PRIVATE ${PROJECT_SOURCE_DIR}/tests)
 target_link_libraries(network_bench PRIVATE stakemine::network benchmark::benchmark)
 if(SIMGRID_INCLUDE_DIR AND SIMGRID_LIBRARY)
   target_sources(network_bench PRIVATE simgrid_peer.cpp)

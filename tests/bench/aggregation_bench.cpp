@@ -2,7 +2,8 @@
 // 1000 rows of 10,000 numbers by the rules of the table, in single and in double precision, one thread; beside them
 // what a straightforward program does: columns gathered and partitioned, distances pair by pair.
 #include "stakemine/aggregation/aggregator.hpp"
-#include "stakemine/aggregation/location_rules.hpp"
+
+#include "aggregation/rule/location_rules.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -4,13 +4,14 @@
 // numbers as the miners of digits_round do, and computes nothing: no round that keeps them can be quicker. sparse_round
 // and dense_round are of the shape of RCV1's training part, 47,236 features and 74 numbers a row; the first argument is
 // the number of rows. All 20,242 rows, held dense, would take 7.6 GB.
-#include "stakemine/engine/workers.hpp"
-#include "stakemine/learning/compressions.hpp"
 #include "stakemine/learning/csv_source.hpp"
-#include "stakemine/learning/distributed_gradient.hpp"
-#include "stakemine/learning/federated_averaging.hpp"
-#include "stakemine/learning/multilayer_perceptron.hpp"
-#include "stakemine/learning/softmax_regression.hpp"
+
+#include "engine/workers.hpp"
+#include "learning/model/multilayer_perceptron.hpp"
+#include "learning/model/softmax_regression.hpp"
+#include "learning/training/compressions.hpp"
+#include "learning/training/distributed_gradient.hpp"
+#include "learning/training/federated_averaging.hpp"
 
 #include <algorithm>
 #include <string>

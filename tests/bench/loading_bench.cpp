@@ -5,9 +5,10 @@
 // the process ever held.
 #include "stakemine/core/byte_source.hpp"
 #include "stakemine/core/random.hpp"
-#include "stakemine/engine/workers.hpp"
 #include "stakemine/learning/csv_source.hpp"
-#include "stakemine/learning/libsvm_source.hpp"
+
+#include "engine/workers.hpp"
+#include "learning/data/libsvm_source.hpp"
 
 #include <cstdio>
 #include <filesystem>

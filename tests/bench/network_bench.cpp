@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The network against a peer, and at a million flows. Times are CPU times, measured by hand, so that the peers' runs,
 // in processes of their own, compare.
-#include "stakemine/network/fluid_simulation.hpp"
-#include "stakemine/network/fluid_star.hpp"
-
+#include "network/fluid_simulation.hpp"
+#include "network/fluid_star.hpp"
 #include "network/fluid_testing.hpp"
 #include "network_cases.hpp"
 

@@ -2,10 +2,10 @@
 // Measures a user's own work.
 //   own_work_bench k-means [POINTS]    beside tbb::parallel_deterministic_reduce, with the same function
 //   own_work_bench memory [MINERS]     the peak memory with results of 80 kB
-#include "stakemine/core/now_ns.hpp"
 #include "stakemine/experiment/simulate.hpp"
 
 #include "../../docs/examples/k_means.hpp"
+#include "core/platform/now_ns.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -2,10 +2,11 @@
 #include "stakemine/config/description.hpp"
 
 #include "stakemine/config/family.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/config/quantity.hpp"
 #include "stakemine/config/schema.hpp"
 #include "stakemine/core/error.hpp"
+
+#include "input/json/json.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -2,8 +2,10 @@
 #include "stakemine/config/document.hpp"
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
+
+#include "config/table_format.hpp"
+#include "input/json/json.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -96,6 +98,10 @@ TEST(Document, AnOverrideBelowABareNameMakesItAnObject) {
   Value value = parse_json("{\"rule\": \"mean\"}", "x");
   apply_override(value, Override::parse("/rule/share=0.2"));
   EXPECT_EQ(to_json(value), R"({"rule":{"type":"mean","share":0.2}})");
+}
+
+TEST(TableFormat, KeepsTheNameOfASheetAsText) {
+  EXPECT_EQ(parse_table_format({"sheet=2024", "separator=;"}).sheet, "2024");
 }
 
 }  // namespace

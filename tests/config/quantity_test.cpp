@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/codec.hpp"
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/distributions.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
+
+#include "config/distributions.hpp"
+#include "input/json/json.hpp"
 
 #include <algorithm>
 #include <cmath>

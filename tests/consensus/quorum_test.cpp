@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/consensus/quorum.hpp"
-
-#include "stakemine/consensus/proposer_rotation.hpp"
 #include "stakemine/core/random.hpp"
+
+#include "consensus/proposer_rotation.hpp"
+#include "consensus/quorum.hpp"
 
 #include <map>
 #include <numeric>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The behaviour "ranking" against a plain version of its formulas.
-#include "stakemine/consensus/ranking_rater.hpp"
+#include "consensus/rater/ranking_rater.hpp"
 
 #include <cmath>
 #include <limits>

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/consensus/voter.hpp"
-
-#include "stakemine/consensus/safety.hpp"
+#include "consensus/safety.hpp"
+#include "consensus/voter.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/consensus/weighted_median.hpp"
+#include "consensus/weighted_median.hpp"
 
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/random.hpp"

@@ -7,6 +7,7 @@ stakemine_test(NAME core_test
 # The hash of a build for older processors, under another name.
 if(STAKEMINE_ARCH STREQUAL "x86-64-v3")
   add_library(math_without_fma OBJECT ${PROJECT_SOURCE_DIR}/src/core/math_library.cpp)
+  target_include_directories(math_without_fma PRIVATE ${PROJECT_SOURCE_DIR}/src)
   target_link_libraries(math_without_fma PRIVATE stakemine::core)
   target_compile_options(math_without_fma PRIVATE -mno-fma)
   target_compile_definitions(math_without_fma PRIVATE math_library_hash=hash_without_fma

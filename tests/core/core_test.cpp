@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "core/text_stream.hpp"
 #include "stakemine/core/assert.hpp"
-#include "stakemine/core/assertion_context.hpp"
 #include "stakemine/core/digest.hpp"
-#include "stakemine/core/nearest_name.hpp"
 #include "stakemine/core/random.hpp"
 #include "stakemine/core/time.hpp"
-#include "stakemine/core/tree_sum.hpp"
+
+#include "core/assertion_context.hpp"
+#include "core/nearest_name.hpp"
+#include "core/text_stream.hpp"
+#include "core/tree_sum.hpp"
 
 #include <cmath>
 #include <numeric>

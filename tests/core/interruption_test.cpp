@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/core/interruption.hpp"
-
-#include "stakemine/core/tree_sum.hpp"
+#include "core/interruption.hpp"
+#include "core/tree_sum.hpp"
 
 #include <array>
 #include <thread>

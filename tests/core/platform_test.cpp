@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/core/math_library.hpp"
 #include "stakemine/core/random.hpp"
 #include "stakemine/core/versions.hpp"
 
+#include "core/math_library.hpp"
 #include "core/platform/control_groups.hpp"
 #include "report/scratch_folder.hpp"
 

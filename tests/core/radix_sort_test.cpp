@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/core/radix_sort.hpp"
+#include "core/radix_sort.hpp"
 
 #include "stakemine/core/random.hpp"
 

@@ -2,9 +2,10 @@
 #include "stakemine/core/ranks.hpp"
 
 #include "stakemine/core/archive.hpp"
-#include "stakemine/core/branched_sum.hpp"
 #include "stakemine/core/random.hpp"
-#include "stakemine/core/tree_sum.hpp"
+
+#include "core/branched_sum.hpp"
+#include "core/tree_sum.hpp"
 
 #include <cmath>
 #include <condition_variable>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/engine/event_log.hpp"
+#include "engine/event_log.hpp"
 
 #include <vector>
 

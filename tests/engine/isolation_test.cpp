@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Models, rules and own work all run in actors or in blocks. There they may use oneTBB themselves.
 #include "stakemine/engine/runtime.hpp"
-#include "stakemine/engine/workers.hpp"
 
 #include "engine/scripted_group.hpp"
+#include "engine/workers.hpp"
 
 #include <atomic>
 #include <thread>

@@ -2,7 +2,8 @@
 #include "stakemine/engine/message.hpp"
 
 #include "stakemine/core/digest.hpp"
-#include "stakemine/engine/event_log.hpp"
+
+#include "engine/event_log.hpp"
 
 #include <cstring>
 

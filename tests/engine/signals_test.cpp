@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/engine/signals.hpp"
+#include "engine/signals.hpp"
 
 #include <chrono>
 #include <csignal>

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/assert.hpp"
-#include "stakemine/core/assertion_context.hpp"
-#include "stakemine/core/interruption.hpp"
-#include "stakemine/engine/event_log.hpp"
 #include "stakemine/engine/runtime.hpp"
 
+#include "core/assertion_context.hpp"
+#include "core/interruption.hpp"
+#include "engine/event_log.hpp"
 #include "engine/scatter_gather.hpp"
 #include "engine/scripted_group.hpp"
 #include "support/reference/random_program.hpp"

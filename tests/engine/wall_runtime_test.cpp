@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/core/error.hpp"
 #include "stakemine/core/assert.hpp"
-#include "stakemine/core/interruption.hpp"
+#include "stakemine/core/error.hpp"
 #include "stakemine/core/random.hpp"
-#include "stakemine/engine/event_log.hpp"
 #include "stakemine/engine/runtime.hpp"
 
+#include "core/interruption.hpp"
+#include "engine/event_log.hpp"
 #include "engine/scatter_gather.hpp"
 #include "engine/scripted_group.hpp"
 

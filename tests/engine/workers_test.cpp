@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/engine/workers.hpp"
-
-#include "stakemine/core/interruption.hpp"
+#include "core/interruption.hpp"
+#include "engine/workers.hpp"
 
 #include <atomic>
 #include <chrono>

@@ -2,11 +2,11 @@
 // A config that a program changes in code means the same as the file that it writes.
 #include "experiment/config/changed_in_code.hpp"
 
-#include "stakemine/config/distributions.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/random.hpp"
 #include "stakemine/experiment/simulate.hpp"
 
+#include "config/distributions.hpp"
 #include "support/few_cases.hpp"
 #include "support/scratch_path.hpp"
 

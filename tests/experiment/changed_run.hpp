@@ -4,6 +4,7 @@
 
 #include "stakemine/core/error.hpp"
 
+#include "experiment/run/checkpoints.hpp"
 #include "experiment/small_network.hpp"
 #include "support/scratch_path.hpp"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/experiment/checkpoints.hpp"
+#include "experiment/run/checkpoints.hpp"
 
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/random.hpp"

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/experiment/config.hpp"
 
-#include "stakemine/config/json_writer.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/input/json_writer.hpp"
 
 #include "experiment/config/weight_source.hpp"
 

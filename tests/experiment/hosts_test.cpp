@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The effects of the miners' cores, background load and slowdowns on a run.
 #include "stakemine/core/error.hpp"
-#include "stakemine/experiment/population.hpp"
 #include "stakemine/experiment/simulate.hpp"
+
+#include "experiment/run/population.hpp"
 
 #include <gmock/gmock.h>
 

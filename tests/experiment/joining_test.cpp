@@ -5,6 +5,7 @@
 #include "stakemine/core/random.hpp"
 #include "stakemine/experiment/simulate.hpp"
 
+#include "experiment/run/checkpoints.hpp"
 #include "experiment/small_network.hpp"
 #include "support/scratch_path.hpp"
 

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/experiment/memory.hpp"
+#include "experiment/run/memory.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/free_memory.hpp"
 #include "stakemine/experiment/simulate.hpp"
+
+#include "core/platform/free_memory.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

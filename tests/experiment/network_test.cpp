@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Checks that the network, faults and groups of a config fit together, and tests the report on the time of rounds.
 #include "stakemine/core/error.hpp"
-#include "stakemine/experiment/memory.hpp"
 #include "stakemine/experiment/simulate.hpp"
+
+#include "experiment/run/memory.hpp"
 
 #include <numeric>
 #include <string>

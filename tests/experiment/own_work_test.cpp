@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // A user's own work in the library. tests/system/own_work has whole programs.
-#include "stakemine/config/json.hpp"
-#include "stakemine/config/json_writer.hpp"
 #include "stakemine/experiment/simulate.hpp"
+#include "stakemine/input/json_writer.hpp"
 #include "stakemine/shard_work.hpp"
 
+#include "input/json/json.hpp"
 #include "tasks/own/own_work_task.hpp"
 
 #include <array>

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/experiment/population.hpp"
+#include "experiment/run/population.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/experiment/variants.hpp"
 
+#include "experiment/run/variants.hpp"
 #include "support/scratch_path.hpp"
 
 #include <algorithm>

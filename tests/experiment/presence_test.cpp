@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Miners that have left, have lost their stake or are in jail get no work and no pay, in both modes. Settings that
 // silently do nothing get a warning.
-#include "stakemine/experiment/config_warnings.hpp"
-
+#include "experiment/config/config_warnings.hpp"
 #include "experiment/small_network.hpp"
 
 #include <gmock/gmock.h>

@@ -2,8 +2,8 @@
 // Whole runs with the config section "privacy", and the configs that it refuses.
 #include "stakemine/core/error.hpp"
 #include "stakemine/experiment/simulate.hpp"
-#include "stakemine/privacy/accounting.hpp"
 
+#include "privacy/accounting.hpp"
 #include "support/few_cases.hpp"
 
 #include <cmath>

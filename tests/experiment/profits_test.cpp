@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // What miners and validators earn after their costs, and how it depends on their behaviour and identities.
-#include "stakemine/experiment/population.hpp"
 #include "stakemine/experiment/simulate.hpp"
+
+#include "experiment/run/population.hpp"
 
 #include <string>
 

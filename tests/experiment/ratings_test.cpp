@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Which validators a config has, which updates they rate, and how long their ratings count.
-#include "stakemine/experiment/config_warnings.hpp"
-
+#include "experiment/config/config_warnings.hpp"
 #include "experiment/small_network.hpp"
 #include "support/scratch_path.hpp"
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Latencies and bandwidths between regions, from tables as clouds publish them.
 #include "stakemine/experiment/simulate.hpp"
-#include "stakemine/network/regions.hpp"
 
+#include "network/regions.hpp"
 #include "support/input_lines.hpp"
 #include "support/scratch_path.hpp"
 

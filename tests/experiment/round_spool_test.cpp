@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/experiment/round_spool.hpp"
+#include "experiment/run/round_spool.hpp"
 
 #include "stakemine/core/error.hpp"
 

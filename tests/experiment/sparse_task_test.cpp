@@ -2,9 +2,9 @@
 // Compares complete runs on sparse rows with the same runs on dense rows.
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/random.hpp"
-#include "stakemine/experiment/memory.hpp"
 #include "stakemine/experiment/simulate.hpp"
 
+#include "experiment/run/memory.hpp"
 #include "support/scratch_path.hpp"
 
 #include <algorithm>

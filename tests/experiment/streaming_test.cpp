@@ -3,8 +3,9 @@
 #include "experiment/run/streaming.hpp"
 
 #include "stakemine/core/random.hpp"
-#include "stakemine/experiment/memory.hpp"
 #include "stakemine/experiment/simulate.hpp"
+
+#include "experiment/run/memory.hpp"
 
 #include <fmt/core.h>
 #include <gtest/gtest.h>

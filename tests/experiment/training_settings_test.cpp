@@ -3,9 +3,9 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/experiment/judgement.hpp"
 #include "stakemine/learning/client_sampling.hpp"
-#include "stakemine/privacy/accounting.hpp"
 
 #include "experiment/small_network.hpp"
+#include "privacy/accounting.hpp"
 #include "support/scratch_path.hpp"
 
 #include <cmath>

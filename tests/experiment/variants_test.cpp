@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Variants differ from the original run only because of their edits.
-#include "stakemine/experiment/variants.hpp"
-
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/interruption.hpp"
 
+#include "core/interruption.hpp"
+#include "experiment/run/variants.hpp"
+#include "input/json/json.hpp"
 #include "support/scratch_path.hpp"
 
 #include <filesystem>

@@ -2,7 +2,7 @@
 /// Networks whose best response is known by arithmetic (tests/support/vectors/incentives.json).
 #pragma once
 
-#include "stakemine/game/play.hpp"
+#include "game/play.hpp"
 
 #include <fstream>
 #include <stdexcept>

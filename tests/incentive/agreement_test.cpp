@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/incentive/agreement.hpp"
+#include "incentive/agreement.hpp"
 
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/random.hpp"

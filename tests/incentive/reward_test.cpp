@@ -2,11 +2,12 @@
 #include "stakemine/incentive/reward.hpp"
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/config/reader.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/random.hpp"
 #include "stakemine/incentive/incentives_config.hpp"
+
+#include "input/json/json.hpp"
 
 #include <numeric>
 

@@ -2,7 +2,8 @@
 #include "stakemine/incentive/sampled_value.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/incentive/value.hpp"
+
+#include "incentive/value/value.hpp"
 
 #include <cmath>
 #include <numeric>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/incentive/value.hpp"
+#include "incentive/value/value.hpp"
 
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/random.hpp"

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the reference cases of tests/support/vectors/compress.json do not cover.
 #include "stakemine/core/random.hpp"
-#include "stakemine/learning/compressions.hpp"
+
+#include "learning/training/compressions.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/learning/config.hpp"
-
-#include "stakemine/config/json.hpp"
 #include "stakemine/config/schema.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/learning/config.hpp"
 #include "stakemine/learning/csv_source.hpp"
+
+#include "input/json/json.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -3,7 +3,8 @@
 
 #include "stakemine/core/error.hpp"
 #include "stakemine/learning/csv_source.hpp"
-#include "stakemine/learning/make_classification_source.hpp"
+
+#include "learning/data/make_classification_source.hpp"
 
 #include <algorithm>
 #include <cmath>

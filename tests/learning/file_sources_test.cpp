@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/error.hpp"
 #include "stakemine/learning/csv_source.hpp"
-#include "stakemine/learning/idx_source.hpp"
-#include "stakemine/learning/libsvm_source.hpp"
+
+#include "learning/data/idx_source.hpp"
+#include "learning/data/libsvm_source.hpp"
 
 #include <filesystem>
 #include <fstream>

@@ -4,9 +4,10 @@
 #include "stakemine/learning/classifier_scores.hpp"
 #include "stakemine/learning/csv_source.hpp"
 #include "stakemine/learning/holder_scores.hpp"
-#include "stakemine/learning/miner_held_placements.hpp"
 #include "stakemine/learning/new_rows.hpp"
 #include "stakemine/learning/trained_model.hpp"
+
+#include "learning/placement/miner_held_placements.hpp"
 
 #include <algorithm>
 #include <filesystem>

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Expected values: scikit-learn 1.2's algorithms with NumPy's own generator.
 #include "stakemine/core/error.hpp"
-#include "stakemine/learning/make_blobs_source.hpp"
-#include "stakemine/learning/make_regression_source.hpp"
+
+#include "learning/data/make_blobs_source.hpp"
+#include "learning/data/make_regression_source.hpp"
 
 #include <cmath>
 

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Local steps, optimisers of miners, and initial parameters.
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/distributions.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/learning/federated_averaging.hpp"
-#include "stakemine/learning/linear_regression.hpp"
-#include "stakemine/learning/multilayer_perceptron.hpp"
+
+#include "config/distributions.hpp"
+#include "learning/model/linear_regression.hpp"
+#include "learning/model/multilayer_perceptron.hpp"
+#include "learning/training/federated_averaging.hpp"
 
 #include <array>
 #include <cmath>

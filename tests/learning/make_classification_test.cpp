@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/learning/make_classification.hpp"
-
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/learning/train_test_split.hpp"
+
+#include "config/json_file.hpp"
+#include "input/json/json.hpp"
+#include "learning/data/make_classification.hpp"
 
 #include <cmath>
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Properties that every member of the family Model must have.
-#include "stakemine/learning/evaluate_rows.hpp"
-#include "stakemine/learning/linear_regression.hpp"
-#include "stakemine/learning/linear_svm.hpp"
 #include "stakemine/learning/model.hpp"
-#include "stakemine/learning/multilayer_perceptron.hpp"
-#include "stakemine/learning/softmax_regression.hpp"
 
 #include "learning/gradient_checks.hpp"
+#include "learning/model/evaluate_rows.hpp"
+#include "learning/model/linear_regression.hpp"
+#include "learning/model/linear_svm.hpp"
+#include "learning/model/multilayer_perceptron.hpp"
+#include "learning/model/softmax_regression.hpp"
 #include "support/block_runners.hpp"
 #include "support/reference/centralized_training.hpp"
 

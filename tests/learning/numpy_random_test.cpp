@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Expected numbers: numpy 1.24.2 (numpy.random.RandomState), printed with all digits.
-#include "stakemine/learning/numpy_random.hpp"
+#include "learning/data/numpy_random.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

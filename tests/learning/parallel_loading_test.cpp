@@ -2,8 +2,8 @@
 // Reading text in parallel blocks must give the same data, and the same error, as reading it in one pass.
 #include "stakemine/core/error.hpp"
 #include "stakemine/learning/csv_source.hpp"
-#include "stakemine/learning/libsvm_source.hpp"
 
+#include "learning/data/libsvm_source.hpp"
 #include "support/block_runners.hpp"
 #include "support/dense_features.hpp"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/learning/participation_rates.hpp"
+#include "learning/training/participation_rates.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

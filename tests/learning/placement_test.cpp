@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/error.hpp"
-#include "stakemine/learning/coordinator_placement.hpp"
-#include "stakemine/learning/miner_held_placements.hpp"
 #include "stakemine/learning/skew.hpp"
+
+#include "learning/placement/coordinator_placement.hpp"
+#include "learning/placement/miner_held_placements.hpp"
 
 #include <algorithm>
 #include <numeric>

@@ -2,9 +2,10 @@
 // What differential privacy needs of training: clipped gradients, and batches and participants that are drawn
 // independently.
 #include "stakemine/core/error.hpp"
-#include "stakemine/learning/clipping.hpp"
-#include "stakemine/learning/distributed_gradient.hpp"
-#include "stakemine/learning/linear_regression.hpp"
+
+#include "learning/model/linear_regression.hpp"
+#include "learning/training/clipping.hpp"
+#include "learning/training/distributed_gradient.hpp"
 
 #include <cmath>
 #include <limits>

@@ -2,10 +2,10 @@
 // LIBSVM files with sparse rows: when rows are sparse, what is stored, and which files are refused.
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/random.hpp"
-#include "stakemine/learning/coordinator_placement.hpp"
 #include "stakemine/learning/csv_source.hpp"
-#include "stakemine/learning/libsvm_source.hpp"
 
+#include "learning/data/libsvm_source.hpp"
+#include "learning/placement/coordinator_placement.hpp"
 #include "support/dense_features.hpp"
 
 #include <filesystem>

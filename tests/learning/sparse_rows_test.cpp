@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Sparse rows must behave as the same rows stored dense: when read, transformed or selected, and in every linear model.
-#include "stakemine/learning/distributed_gradient.hpp"
-#include "stakemine/learning/evaluate_rows.hpp"
-#include "stakemine/learning/federated_averaging.hpp"
-#include "stakemine/learning/linear_regression.hpp"
-#include "stakemine/learning/linear_svm.hpp"
-#include "stakemine/learning/row_block.hpp"
-#include "stakemine/learning/softmax_regression.hpp"
-
+#include "learning/data/row_block.hpp"
 #include "learning/gradient_checks.hpp"
+#include "learning/model/evaluate_rows.hpp"
+#include "learning/model/linear_regression.hpp"
+#include "learning/model/linear_svm.hpp"
+#include "learning/model/softmax_regression.hpp"
 #include "learning/model/sparse_scores.hpp"
+#include "learning/training/distributed_gradient.hpp"
+#include "learning/training/federated_averaging.hpp"
 #include "support/block_runners.hpp"
 #include "support/dense_features.hpp"
 

@@ -2,7 +2,8 @@
 #include "stakemine/learning/train_test_split.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/learning/make_classification.hpp"
+
+#include "learning/data/make_classification.hpp"
 
 #include <algorithm>
 #include <numeric>

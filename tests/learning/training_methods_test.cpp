@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compares batches, worker momentum, schedules and SCAFFOLD with short, plain implementations.
-#include "stakemine/learning/distributed_gradient.hpp"
-#include "stakemine/learning/federated_averaging.hpp"
-#include "stakemine/learning/linear_regression.hpp"
-#include "stakemine/learning/scaffold.hpp"
 #include "stakemine/config/schedule.hpp"
+
+#include "learning/model/linear_regression.hpp"
+#include "learning/training/distributed_gradient.hpp"
+#include "learning/training/federated_averaging.hpp"
+#include "learning/training/scaffold.hpp"
 
 #include <array>
 #include <cmath>

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/core/tree_sum.hpp"
-#include "stakemine/learning/coordinator_placement.hpp"
 #include "stakemine/learning/csv_source.hpp"
-#include "stakemine/learning/distributed_gradient.hpp"
-#include "stakemine/learning/federated_averaging.hpp"
-#include "stakemine/learning/linear_regression.hpp"
-#include "stakemine/learning/make_blobs_source.hpp"
-#include "stakemine/learning/make_classification_source.hpp"
-#include "stakemine/learning/make_regression_source.hpp"
-#include "stakemine/learning/multilayer_perceptron.hpp"
-#include "stakemine/learning/softmax_regression.hpp"
 
+#include "core/tree_sum.hpp"
+#include "learning/data/make_blobs_source.hpp"
+#include "learning/data/make_classification_source.hpp"
+#include "learning/data/make_regression_source.hpp"
+#include "learning/model/linear_regression.hpp"
+#include "learning/model/multilayer_perceptron.hpp"
+#include "learning/model/softmax_regression.hpp"
+#include "learning/placement/coordinator_placement.hpp"
+#include "learning/training/distributed_gradient.hpp"
+#include "learning/training/federated_averaging.hpp"
 #include "support/reference/centralized_training.hpp"
 
 #include <algorithm>

@@ -2,13 +2,13 @@
 // Learning data and new rows as users save them: what is guessed, what is doubted, and what reads alike.
 #include "stakemine/learning/csv_proposal.hpp"
 #include "stakemine/learning/csv_source.hpp"
-#include "stakemine/learning/idx_source.hpp"
-#include "stakemine/learning/libsvm_source.hpp"
 #include "stakemine/learning/new_rows.hpp"
 
-#include "config/packed_bytes.hpp"
+#include "input/packed_bytes.hpp"
 #include "learning/data/csv_rows.hpp"
 #include "learning/data/dates.hpp"
+#include "learning/data/idx_source.hpp"
+#include "learning/data/libsvm_source.hpp"
 #include "support/input_lines.hpp"
 
 #include <functional>

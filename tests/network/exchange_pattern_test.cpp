@@ -2,9 +2,8 @@
 // Compares rings with the same transfers, simulated one by one. tests/support/vectors/exchange.json covers the other patterns.
 #include "stakemine/network/exchange_pattern.hpp"
 
-#include "stakemine/network/fluid_simulation.hpp"
-#include "stakemine/network/gossip_rounds.hpp"
-
+#include "network/fluid_simulation.hpp"
+#include "network/gossip_rounds.hpp"
 #include "network_testing.hpp"
 
 #include <gmock/gmock.h>

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compares the data structures of the fluid model with simple implementations.
 #include "stakemine/core/random.hpp"
-#include "stakemine/network/fluid_star.hpp"
 
 #include "network/bit_index.hpp"
 #include "network/earliest_time.hpp"
+#include "network/fluid_star.hpp"
 #include "network/kinetic_tree.hpp"
 #include "network/monotone_queue.hpp"
 

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/network/fluid_star.hpp"
-
+#include "network/fluid_star.hpp"
 #include "network/fluid_testing.hpp"
-#include "network/sharing/load_bound.hpp"
 #include "network/network_testing.hpp"
+#include "network/sharing/load_bound.hpp"
 #include "support/block_runners.hpp"
 
 #include <array>

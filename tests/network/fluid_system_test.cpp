@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/network/fluid_system.hpp"
-
+#include "network/fluid_system.hpp"
 #include "network/fluid_testing.hpp"
 
 #include <array>

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "stakemine/core/random.hpp"
-#include "stakemine/network/fluid_system.hpp"
 
+#include "network/fluid_system.hpp"
 #include "network/water_filling.hpp"
 #include "support/reference/fluid_reference.hpp"
 

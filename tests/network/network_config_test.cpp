@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/config/reader.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/network/star.hpp"
+
+#include "input/json/json.hpp"
+#include "network/star.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compares with values calculated by hand; tests/support/vectors/flows.json has values from another simulator.
-#include "stakemine/network/fluid_simulation.hpp"
+#include "network/fluid_simulation.hpp"
 
 #include <array>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/network/slowdowns.hpp"
+#include "network/slowdowns.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/network/star.hpp"
-
-#include "stakemine/network/fluid_simulation.hpp"
-
+#include "network/fluid_simulation.hpp"
 #include "network/network_testing.hpp"
+#include "network/star.hpp"
 
 #include <array>
 #include <cmath>

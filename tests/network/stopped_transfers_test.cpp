@@ -2,9 +2,9 @@
 // Tests Network::stop(). A stopped transfer must behave like one that only ever had the bytes that it carried, so the
 // plain solver needs no rule for stops.
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/config/reader.hpp"
 
+#include "input/json/json.hpp"
 #include "network/changing_hub.hpp"
 #include "network/network_testing.hpp"
 #include "support/reference/fluid_reference.hpp"

@@ -2,16 +2,16 @@
 // Compares regions, graphs and meshes with values calculated by hand, with the equivalent platform, and with a star if
 // only the hub is shared.
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/config/reader.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/network/fluid_simulation.hpp"
 #include "stakemine/network/full_mesh.hpp"
-#include "stakemine/network/graph.hpp"
-#include "stakemine/network/regions.hpp"
-#include "stakemine/network/star.hpp"
 
+#include "input/json/json.hpp"
+#include "network/fluid_simulation.hpp"
+#include "network/graph.hpp"
 #include "network/network_testing.hpp"
+#include "network/regions.hpp"
+#include "network/star.hpp"
 
 #include <array>
 #include <cmath>

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/random.hpp"
-#include "stakemine/network/star.hpp"
-#include "stakemine/network/tree_network.hpp"
 
+#include "network/star.hpp"
 #include "network/tree/tree_hops.hpp"
+#include "network/tree/tree_network.hpp"
 #include "support/reference/plain_tree.hpp"
 
 #include <cmath>

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "network/water_filling.hpp"
-
-#include "stakemine/network/fluid_system.hpp"
-
+#include "network/fluid_system.hpp"
 #include "network/fluid_testing.hpp"
+#include "network/water_filling.hpp"
 
 #include <array>
 

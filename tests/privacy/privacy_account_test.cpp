@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/privacy/privacy_account.hpp"
+#include "privacy/privacy_account.hpp"
 
 #include "stakemine/core/random.hpp"
-#include "stakemine/privacy/attacks.hpp"
-#include "stakemine/privacy/fixed_point.hpp"
 
+#include "privacy/attacks.hpp"
 #include "privacy/budgeted_loss.hpp"
+#include "privacy/fixed_point.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -2,10 +2,11 @@
 // A user's own actors on the links of a config: a message gets its right time, or an error.
 #include "stakemine/core/error.hpp"
 #include "stakemine/engine/runtime.hpp"
-#include "stakemine/network/star.hpp"
-#include "stakemine/protocol/faulty_transport.hpp"
-#include "stakemine/protocol/link_delay.hpp"
 #include "stakemine/protocol/network_transport.hpp"
+
+#include "network/star.hpp"
+#include "protocol/faulty_transport.hpp"
+#include "protocol/link_delay.hpp"
 
 #include <cstdint>
 #include <optional>

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Which updates the verification "overlap" finds wrong.
 #include "stakemine/core/random.hpp"
-#include "stakemine/protocol/overlap_verification.hpp"
+
+#include "protocol/checks/overlap_verification.hpp"
 
 #include <algorithm>
 #include <vector>

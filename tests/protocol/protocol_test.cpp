@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs the coordinator and the miners on both runtimes, and observes them from within their workload.
-#include "stakemine/engine/event_log.hpp"
 #include "stakemine/engine/runtime.hpp"
 #include "stakemine/network/network_model.hpp"
 #include "stakemine/protocol/network_transport.hpp"
-#include "stakemine/protocol/protocol_run.hpp"
+
+#include "engine/event_log.hpp"
+#include "protocol/protocol_run.hpp"
 
 #include <condition_variable>
 #include <memory>

@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 
 #include "stakemine/experiment/simulate.hpp"
-#include "stakemine/report/comparison.hpp"
-#include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/scale_report.hpp"
 #include "stakemine/report/stress_report.hpp"
-#include "stakemine/report/whatif.hpp"
-#include "stakemine/report/wording.hpp"
 
 #include "report/answer/choice.hpp"
+#include "report/answer/comparison.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/example_result.hpp"
 #include "report/scratch_folder.hpp"
+#include "report/store/result_figures.hpp"
+#include "report/text/wording.hpp"
 
 #include <limits>
 
@@ -130,9 +129,6 @@ TEST(RunAnswer, ShowsABackdoorThatNoRuleStops) {
   EXPECT_THAT(printed(result), ContainsRegex("yes 96.0 % 98.0 %.* mean yes 95.0 % 100 %"));
   EXPECT_THAT(findings_of(result).texts({FindingRank::warning, FindingRank::story}),
               testing::Contains(HasSubstr("includes the model's ordinary errors")));
-  EXPECT_THAT(answer_target(result, 2).record.key_figures,
-              testing::Contains(testing::FieldsAre("attack/targeted_success_rate", 0.98)))
-      << "in whatif";
 }
 
 TEST(RunAnswer, SaysThatAnAttackNeverHappened) {

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/report/difference.hpp"
 
-#include "stakemine/config/json.hpp"
-
+#include "input/json/json.hpp"
 #include "report/scratch_folder.hpp"
 
 #include <fstream>

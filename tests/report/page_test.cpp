@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/report/page.hpp"
-
-#include "stakemine/config/json.hpp"
-
+#include "input/json/json.hpp"
 #include "report/example_result.hpp"
+#include "report/page_data/page.hpp"
 
 #include <cstddef>
 #include <filesystem>

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/report/result_figures.hpp"
+#include "report/store/result_figures.hpp"
 
-#include "stakemine/config/json_writer.hpp"
+#include "stakemine/input/json_writer.hpp"
 #include "stakemine/protocol/round_metrics.hpp"
 #include "stakemine/report/metrics.hpp"
-#include "stakemine/report/tables.hpp"
 
 #include "report/example_result.hpp"
+#include "report/store/tables.hpp"
 
 #include <algorithm>
 #include <fstream>

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "stakemine/core/error.hpp"
 #include "stakemine/report/run_directory.hpp"
 
-#include "stakemine/config/json.hpp"
-#include "stakemine/core/error.hpp"
-#include "stakemine/report/output_file.hpp"
-
 #include "core/shell_command.hpp"
+#include "input/json/json.hpp"
 #include "report/example_result.hpp"
 #include "report/scratch_folder.hpp"
+#include "report/store/output_file.hpp"
 
 #include <csignal>
 #include <filesystem>

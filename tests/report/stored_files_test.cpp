@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/report/stored_files.hpp"
+#include "report/store/stored_files.hpp"
 
 #include "stakemine/core/error.hpp"
 #include "stakemine/report/run_directory.hpp"

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/report/sweep_report.hpp"
 
-#include "stakemine/config/json.hpp"
-
+#include "input/json/json.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/verdicts.hpp"
 #include "report/scratch_folder.hpp"

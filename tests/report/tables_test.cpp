@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/report/tables.hpp"
-
-#include "stakemine/config/csv.hpp"
-#include "stakemine/config/json.hpp"
-#include "stakemine/report/csv_writer.hpp"
-
+#include "input/json/json.hpp"
+#include "input/table/csv.hpp"
 #include "report/example_result.hpp"
-#include "report/store/formula_text.hpp"
 #include "report/scratch_folder.hpp"
+#include "report/store/csv_writer.hpp"
+#include "report/store/formula_text.hpp"
+#include "report/store/tables.hpp"
 
 #include <limits>
 #include <sstream>

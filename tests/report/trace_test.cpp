@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compares the traces of small runs with the results of the runs, and checks that the slices of a lane fill every
 // request without overlaps.
-#include "stakemine/report/trace.hpp"
+#include "report/store/trace.hpp"
 
 #include "stakemine/experiment/simulate.hpp"
 

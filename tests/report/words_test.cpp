@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/report/closing_summary.hpp"
-#include "stakemine/report/progress.hpp"
-#include "stakemine/report/wording.hpp"
 
 #include "report/example_result.hpp"
+#include "report/text/progress.hpp"
+#include "report/text/wording.hpp"
 
 #include <algorithm>
 #include <array>

@@ -2,10 +2,11 @@
 #include "stakemine/stake/weighting.hpp"
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/config/reader.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/stake/allocation_config.hpp"
+
+#include "input/json/json.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/statistics/paired_intervals.hpp"
+#include "statistics/paired_intervals.hpp"
 
 #include "stakemine/core/random.hpp"
 

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The comparison of an engine's report with the checkers' records must fail for a wrong report, and only then.
-#include "stress/engine_checks.hpp"
-
-#include "stakemine/stress/loads.hpp"
-
 #include "stress/broken_of.hpp"
+#include "stress/engine_checks.hpp"
+#include "stress/load/loads.hpp"
 
 #include <functional>
 #include <set>

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/stress/explore.hpp"
-
+#include "stress/explore.hpp"
 #include "stress/planted_bugs.hpp"
 
 #include <gmock/gmock.h>

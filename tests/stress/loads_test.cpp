@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Every load must give the same result in virtual time and under the wall clock, without violated invariants, and have
 // about as many messages as it announces.
-#include "stakemine/stress/loads.hpp"
+#include "stress/load/loads.hpp"
 
 #include "stakemine/config/reader.hpp"
 #include "stakemine/engine/runtime.hpp"

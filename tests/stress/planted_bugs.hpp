@@ -3,9 +3,8 @@
 /// exploration of schedules must find each of them.
 #pragma once
 
-#include "stakemine/stress/explore.hpp"
-
 #include "engine/explored_run.hpp"
+#include "stress/explore.hpp"
 
 #include <array>
 #include <ostream>

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Every invariant must be able to fail. Each has a bug that is planted between the engine and the actors of a load.
-#include "stakemine/stress/loads.hpp"
-
 #include "stress/broken_of.hpp"
 #include "stress/engine_checks.hpp"
+#include "stress/load/loads.hpp"
 #include "stress/result_checks.hpp"
 
 #include <deque>

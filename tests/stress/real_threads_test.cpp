@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/description.hpp"
-#include "stakemine/core/interruption.hpp"
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/stress/stress.hpp"
 
+#include "core/interruption.hpp"
 #include "stress/delivery_check.hpp"
 #include "stress/network_trials.hpp"
 

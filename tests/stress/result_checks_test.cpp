@@ -5,9 +5,9 @@
 
 #include "stakemine/engine/runtime.hpp"
 #include "stakemine/experiment/simulate.hpp"
-#include "stakemine/stress/loads.hpp"
 
 #include "stress/broken_of.hpp"
+#include "stress/load/loads.hpp"
 
 #include <cmath>
 #include <functional>

@@ -3,10 +3,10 @@
 #include "stakemine/study/limit_search.hpp"
 
 #include "stakemine/config/changes.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/study/journal.hpp"
 
+#include "input/json/json.hpp"
 #include "study/runs/changes.hpp"
 #include "support/scratch_path.hpp"
 

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "stakemine/core/error.hpp"
 #include "stakemine/study/sweep.hpp"
 
-#include "stakemine/config/json.hpp"
-#include "stakemine/core/error.hpp"
-
+#include "input/json/json.hpp"
 #include "support/scratch_path.hpp"
 
 #include <algorithm>

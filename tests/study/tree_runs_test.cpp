@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/error.hpp"
-#include "stakemine/experiment/memory.hpp"
 
+#include "experiment/run/memory.hpp"
 #include "experiment/small_network.hpp"
 
 #include <algorithm>

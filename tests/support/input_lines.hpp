@@ -3,7 +3,8 @@
 #pragma once
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/input_notes.hpp"
+
+#include "core/input_notes.hpp"
 
 #include <filesystem>
 #include <fstream>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/tasks/row_times_stake_workload.hpp"
+#include "tasks/row_times_stake_workload.hpp"
 
 #include "stakemine/protocol/work_plan.hpp"
 

@@ -50,8 +50,8 @@ set(usual_headers
 # These modules do the work. They call their own small functions for every message, and position-independent code would
 # not inline them.
 stakemine_compile_group(NAME working
-  TARGETS stakemine_core stakemine_config stakemine_engine stakemine_network stakemine_learning stakemine_stake
-          stakemine_aggregation stakemine_adversary stakemine_consensus stakemine_incentive stakemine_privacy
+  TARGETS stakemine_core stakemine_input stakemine_config stakemine_engine stakemine_network stakemine_learning
+          stakemine_stake stakemine_aggregation stakemine_adversary stakemine_consensus stakemine_incentive stakemine_privacy
           stakemine_protocol stakemine_statistics stakemine_tasks stakemine_stress
   OPTIONS -fno-semantic-interposition
   HEADERS ${usual_headers})
@@ -68,8 +68,8 @@ endif()
 
 # This code prepares the work and reports on it, often for each miner. With -O1, it compiles in 70 % of the time.
 stakemine_compile_group(NAME directing
-  TARGETS stakemine_config_setup stakemine_network_setup stakemine_learning_setup stakemine_tasks_setup
-          stakemine_stress_setup stakemine_experiment stakemine_report stakemine
+  TARGETS stakemine_input_setup stakemine_config_setup stakemine_network_setup stakemine_learning_setup
+          stakemine_tasks_setup stakemine_stress_setup stakemine_experiment stakemine_report stakemine_job stakemine
   OPTIONS $<$<CONFIG:Release>:-O1> ${if_sanitized} -fPIC
   HEADERS ${headers_of_runs})
 
@@ -83,7 +83,7 @@ stakemine_compile_group(NAME starting
 # stakemine_link_fastest_first(target): the linker takes the first copy of a template such as std::sort for all modules.
 function(stakemine_link_fastest_first target)
   set(objects tasks protocol engine statistics privacy incentive consensus adversary aggregation stake learning network
-    config core tasks_setup learning_setup network_setup config_setup experiment report)
+    config input core tasks_setup learning_setup network_setup config_setup input_setup experiment report job)
   list(TRANSFORM objects REPLACE ".+" "$<TARGET_OBJECTS:stakemine_\\0>")
   target_link_options(${target} PRIVATE ${objects})
 endfunction()

@@ -17,7 +17,7 @@ set_target_properties(stakemine_calc PROPERTIES POSITION_INDEPENDENT_CODE ON)
 add_library(stakemine_figures STATIC browser.cpp figures.cpp)
 target_include_directories(stakemine_figures PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/tools>)
 target_include_directories(stakemine_figures PRIVATE ${PROJECT_SOURCE_DIR}/src)
-target_link_libraries(stakemine_figures PUBLIC stakemine::report PRIVATE fmt::fmt)
+target_link_libraries(stakemine_figures PUBLIC stakemine::job PRIVATE fmt::fmt)
 set_target_properties(stakemine_figures PROPERTIES POSITION_INDEPENDENT_CODE ON)
 if(NOT CLI11_FOUND)
   message(STATUS "stakemine::run_main is left out: it needs CLI11 (Debian: libcli11-dev)")
@@ -28,7 +28,7 @@ endif()
 add_library(stakemine_hub STATIC hub/access.cpp hub/http.cpp hub/hub.cpp hub/run_files.cpp hub/server.cpp hub/simulations.cpp hub/table_rows.cpp)
 target_include_directories(stakemine_hub PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/tools>)
 target_include_directories(stakemine_hub PRIVATE ${PROJECT_SOURCE_DIR}/src)
-target_link_libraries(stakemine_hub PUBLIC stakemine::report PRIVATE Boost::headers Threads::Threads fmt::fmt)
+target_link_libraries(stakemine_hub PUBLIC stakemine::job PRIVATE Boost::headers Threads::Threads fmt::fmt)
 
 # The command line is a library, because stakemine::run_main gives it to a user's program.
 add_library(stakemine_commands STATIC
@@ -39,7 +39,7 @@ add_library(stakemine_commands STATIC
   whatif_command.cpp help_command.cpp hub_command.cpp
   ranks/cost_estimate.cpp ranks/launched_ranks.cpp ranks/launched_study.cpp ranks/watchdog.cpp plan_command.cpp)
 target_include_directories(stakemine_commands PRIVATE ${PROJECT_SOURCE_DIR}/src)
-target_link_libraries(stakemine_commands PUBLIC stakemine::report
+target_link_libraries(stakemine_commands PUBLIC stakemine::job
   PRIVATE stakemine_calc stakemine_figures stakemine_hub $<BUILD_INTERFACE:CLI11::CLI11> fmt::fmt)
 set_target_properties(stakemine_commands stakemine_hub PROPERTIES POSITION_INDEPENDENT_CODE ON)
 target_link_libraries(stakemine_library INTERFACE stakemine_commands)

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/browser.hpp"
 
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/file_descriptor.hpp"
 
-#include "config/own_json.hpp"
+#include "input/json/json.hpp"
+#include "input/json/own_json.hpp"
 
 #include <array>
 #include <cerrno>

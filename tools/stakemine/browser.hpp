@@ -2,7 +2,7 @@
 /// Chromium without a window, in which the program runs the scripts of its own pages.
 #pragma once
 
-#include "stakemine/config/value.hpp"
+#include "stakemine/input/value.hpp"
 
 #include <cstdint>
 #include <stop_token>

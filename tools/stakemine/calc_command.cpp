@@ -2,9 +2,11 @@
 #include "stakemine/calc/calc.hpp"
 #include "stakemine/calc/examples.hpp"
 #include "stakemine/commands.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/terminal.hpp"
+
+#include "config/json_file.hpp"
+#include "input/json/json.hpp"
 
 #include <iostream>
 

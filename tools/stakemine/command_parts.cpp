@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/command_parts.hpp"
 
-#include "stakemine/config/csv.hpp"
 #include "stakemine/config/shipped_configs.hpp"
-#include "stakemine/config/units.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/platform.hpp"
+#include "stakemine/input/units.hpp"
 #include "stakemine/report/manifest.hpp"
 #include "stakemine/terminal.hpp"
 
+#include "core/platform/platform.hpp"
 #include "core/shell_command.hpp"
 #include "engine/thread_limits.hpp"
+#include "input/table/csv.hpp"
 #include "report/text/table.hpp"
 
 #include <algorithm>

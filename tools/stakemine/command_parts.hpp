@@ -5,10 +5,11 @@
 #include "stakemine/commands.hpp"
 #include "stakemine/config/document.hpp"
 #include "stakemine/config/input_files.hpp"
-#include "stakemine/engine/signals.hpp"
 #include "stakemine/experiment/config.hpp"
 #include "stakemine/report/study_job.hpp"
 #include "stakemine/status_line.hpp"
+
+#include "engine/signals.hpp"
 
 #include <cstdint>
 #include <cstdio>

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/early_warnings.hpp"
 
-#include "stakemine/config/cell_text.hpp"
 #include "stakemine/terminal.hpp"
 
 #include "core/input_warnings.hpp"
+#include "input/text/cell_text.hpp"
 
 #include <chrono>
 #include <mutex>

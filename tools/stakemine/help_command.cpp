@@ -5,10 +5,10 @@
 #include "stakemine/commands.hpp"
 #include "stakemine/config/shipped_configs.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/nearest_name.hpp"
 #include "stakemine/report/catalog.hpp"
 
 #include "core/did_you_mean.hpp"
+#include "core/nearest_name.hpp"
 
 #include <algorithm>
 #include <string_view>

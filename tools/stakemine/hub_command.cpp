@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/commands.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/engine/signals.hpp"
 #include "stakemine/hub/hub.hpp"
 #include "stakemine/hub/server.hpp"
+
+#include "engine/signals.hpp"
 
 #include <cstdio>
 #include <filesystem>

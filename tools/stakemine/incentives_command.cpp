@@ -2,9 +2,10 @@
 #include "stakemine/command_parts.hpp"
 #include "stakemine/profile_command.hpp"
 #include "stakemine/report/incentives_job.hpp"
-#include "stakemine/report/incentives_report.hpp"
-#include "stakemine/report/wording.hpp"
 #include "stakemine/terminal.hpp"
+
+#include "report/results/incentives_report.hpp"
+#include "report/text/wording.hpp"
 
 #include <iostream>
 

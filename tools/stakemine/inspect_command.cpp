@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/commands.hpp"
-#include "stakemine/config/table_reader.hpp"
 #include "stakemine/core/audience.hpp"
 #include "stakemine/report/inspection.hpp"
 #include "stakemine/terminal.hpp"
+
+#include "config/table_format.hpp"
+#include "input/table/table_reader.hpp"
 
 #include <iostream>
 #include <string>

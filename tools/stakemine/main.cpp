@@ -3,7 +3,6 @@
 #include "stakemine/commands.hpp"
 #include "stakemine/config/shipped_configs.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/input_notes.hpp"
 #include "stakemine/early_warnings.hpp"
 #include "stakemine/help_command.hpp"
 #include "stakemine/help_layout.hpp"
@@ -14,6 +13,7 @@
 #include "stakemine/shard_work.hpp"
 #include "stakemine/terminal.hpp"
 
+#include "core/input_notes.hpp"
 #include "core/platform/single_heap.hpp"
 #include "core/platform/thread_room.hpp"
 #include "engine/thread_limits.hpp"

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/command_parts.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/profile_command.hpp"
 #include "stakemine/report/closing_summary.hpp"
@@ -9,10 +8,12 @@
 #include "stakemine/report/sizing_job.hpp"
 #include "stakemine/terminal.hpp"
 
+#include "config/json_file.hpp"
 #include "core/shell_command.hpp"
+#include "input/json/json.hpp"
+#include "job/own_figures.hpp"
+#include "job/work_metric_names.hpp"
 #include "report/answer/findings_of.hpp"
-#include "report/job/own_figures.hpp"
-#include "report/job/work_metric_names.hpp"
 #include "report/store/program_name.hpp"
 #include "report/store/short_path.hpp"
 #include "report/text/result_text.hpp"

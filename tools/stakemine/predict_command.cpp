@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/commands.hpp"
-#include "stakemine/config/table_reader.hpp"
 #include "stakemine/core/audience.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/report/prediction.hpp"
 #include "stakemine/terminal.hpp"
 
+#include "config/table_format.hpp"
+#include "input/table/table_reader.hpp"
 #include "report/store/free_names.hpp"
 
 #include <filesystem>

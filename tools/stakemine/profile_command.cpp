@@ -2,14 +2,14 @@
 #include "stakemine/profile_command.hpp"
 
 #include "stakemine/command_parts.hpp"
-#include "stakemine/config/json.hpp"
-#include "stakemine/core/interruption.hpp"
 #include "stakemine/report/manifest.hpp"
 #include "stakemine/report/profile_job.hpp"
 #include "stakemine/study/sweep.hpp"
 #include "stakemine/terminal.hpp"
 
+#include "core/interruption.hpp"
 #include "core/shell_command.hpp"
+#include "input/json/json.hpp"
 #include "report/answer/assumed_work.hpp"
 #include "report/store/program_name.hpp"
 

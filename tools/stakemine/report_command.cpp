@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/commands.hpp"
-#include "stakemine/engine/signals.hpp"
 #include "stakemine/figures.hpp"
 #include "stakemine/report/stored_page.hpp"
 #include "stakemine/terminal.hpp"
 
 #include "core/printable.hpp"
-#include "report/job/conclusions.hpp"
+#include "engine/signals.hpp"
+#include "report/results/conclusions.hpp"
 
 #include <iostream>
 #include <optional>

@@ -4,7 +4,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/terminal.hpp"
 
-#include "report/job/show.hpp"
+#include "job/show.hpp"
 
 #include <cstdint>
 #include <iostream>

@@ -3,8 +3,9 @@
 #pragma once
 
 #include "stakemine/early_warnings.hpp"
-#include "stakemine/engine/ticker.hpp"
-#include "stakemine/report/progress.hpp"
+
+#include "engine/ticker.hpp"
+#include "report/text/progress.hpp"
 
 #include <chrono>
 #include <cstdint>

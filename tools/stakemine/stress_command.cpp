@@ -2,12 +2,12 @@
 #include "stakemine/command_parts.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/ids.hpp"
-#include "stakemine/core/now_ns.hpp"
 #include "stakemine/early_warnings.hpp"
-#include "stakemine/engine/signals.hpp"
 #include "stakemine/report/stress_job.hpp"
 #include "stakemine/terminal.hpp"
 
+#include "core/platform/now_ns.hpp"
+#include "engine/signals.hpp"
 #include "report/text/stress_words.hpp"
 
 #include <iostream>

@@ -2,12 +2,12 @@
 #include "stakemine/command_parts.hpp"
 #include "stakemine/commands.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/engine/signals.hpp"
 #include "stakemine/report/manifest.hpp"
-#include "stakemine/report/wording.hpp"
-#include "stakemine/stress/explore.hpp"
 
 #include "core/shell_command.hpp"
+#include "engine/signals.hpp"
+#include "report/text/wording.hpp"
+#include "stress/explore.hpp"
 
 #include <cstdio>
 #include <stop_token>

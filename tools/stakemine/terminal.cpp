@@ -2,9 +2,9 @@
 #include "stakemine/terminal.hpp"
 
 #include "stakemine/early_warnings.hpp"
-#include "stakemine/report/progress.hpp"
 
 #include "core/printable.hpp"
+#include "report/text/progress.hpp"
 #include "report/text/table.hpp"
 
 #include <algorithm>

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/command_parts.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/report/whatif_job.hpp"
 #include "stakemine/terminal.hpp"
 
 #include "experiment/config/old_formats.hpp"
+#include "input/json/json.hpp"
 
 namespace stakemine::tools {
 

@@ -4,7 +4,7 @@
 
 #include "stakemine/config/document.hpp"
 #include "stakemine/config/forward.hpp"
-#include "stakemine/config/value.hpp"
+#include "stakemine/input/value.hpp"
 
 #include <cstdint>
 #include <optional>

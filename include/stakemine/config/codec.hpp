@@ -4,10 +4,10 @@
 #pragma once
 
 #include "stakemine/config/family.hpp"
-#include "stakemine/config/input_file.hpp"
-#include "stakemine/config/json_writer.hpp"
 #include "stakemine/config/reader.hpp"
-#include "stakemine/config/value.hpp"
+#include "stakemine/input/input_file.hpp"
+#include "stakemine/input/json_writer.hpp"
+#include "stakemine/input/value.hpp"
 
 #include <concepts>
 #include <cstdint>

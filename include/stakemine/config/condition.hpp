@@ -2,7 +2,7 @@
 /// A condition on a figure, as users write it: "test_accuracy >= 0.95", "p99 > 1 ms".
 #pragma once
 
-#include "stakemine/config/units.hpp"
+#include "stakemine/input/units.hpp"
 
 #include <cstdint>
 #include <optional>

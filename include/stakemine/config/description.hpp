@@ -19,9 +19,9 @@
 #pragma once
 
 #include "stakemine/config/codec.hpp"
-#include "stakemine/config/json_writer.hpp"
 #include "stakemine/config/reader.hpp"
-#include "stakemine/config/value.hpp"
+#include "stakemine/input/json_writer.hpp"
+#include "stakemine/input/value.hpp"
 
 #include <concepts>
 #include <cstddef>

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "stakemine/config/forward.hpp"
-#include "stakemine/config/value.hpp"
+#include "stakemine/input/value.hpp"
 
 #include <cstddef>
 #include <string>

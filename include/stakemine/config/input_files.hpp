@@ -2,9 +2,9 @@
 /// Detects changes of the files that configs name, so that a run never mixes old and new input.
 #pragma once
 
-#include "stakemine/config/input_file.hpp"
 #include "stakemine/core/audience.hpp"
 #include "stakemine/core/content_hash.hpp"
+#include "stakemine/input/input_file.hpp"
 
 #include <map>
 #include <string>

@@ -3,14 +3,14 @@
 /// at once.
 #pragma once
 
-#include "stakemine/config/input_file.hpp"
 #include "stakemine/config/relief.hpp"
-#include "stakemine/config/units.hpp"
-#include "stakemine/config/value.hpp"
+#include "stakemine/input/input_file.hpp"
+#include "stakemine/input/range.hpp"
+#include "stakemine/input/units.hpp"
+#include "stakemine/input/value.hpp"
 
 #include <cstddef>
 #include <cstdint>
-#include <limits>
 #include <map>
 #include <memory>
 #include <span>
@@ -20,24 +20,6 @@
 #include <vector>
 
 namespace stakemine::config {
-
-/// The legal values of a number. A bound is legal itself unless it is open.
-struct Range {
-  double minimum = -std::numeric_limits<double>::infinity();
-  double maximum = std::numeric_limits<double>::infinity();
-  bool open_minimum = false;
-  bool open_maximum = false;
-
-  [[nodiscard]] bool contains(double value) const;
-  /// "≥ 0", "> 0 and ≤ 1", …; empty if every value is legal.
-  [[nodiscard]] std::string text(Dimension dimension) const;
-};
-
-[[nodiscard]] Range at_least(double minimum);
-[[nodiscard]] Range above(double minimum);
-[[nodiscard]] Range between(double minimum, double maximum);
-/// minimum ≤ x < maximum.
-[[nodiscard]] Range half_open_range(double minimum, double maximum);
 
 /// Properties of a field besides its name, type and text.
 struct FieldOptions {

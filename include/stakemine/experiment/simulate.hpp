@@ -4,11 +4,8 @@
 
 #include "stakemine/config/input_files.hpp"
 #include "stakemine/engine/chaos.hpp"
-#include "stakemine/engine/event_log.hpp"
-#include "stakemine/experiment/checkpoints.hpp"
 #include "stakemine/experiment/config.hpp"
 #include "stakemine/experiment/result.hpp"
-#include "stakemine/experiment/round_spool.hpp"
 #include "stakemine/protocol/round_record.hpp"
 #include "stakemine/protocol/update_store.hpp"
 
@@ -17,11 +14,18 @@
 #include <string>
 #include <vector>
 
+namespace stakemine::engine {
+class EventObserver;
+}
+
 namespace stakemine::protocol {
 class Recording;
 }
 
 namespace stakemine::experiment {
+
+class Checkpoints;
+class RoundSpool;
 
 /// Follows a simulation with all of its runs, to tell a user how far it is.
 class ProgressObserver : public protocol::RoundObserver {

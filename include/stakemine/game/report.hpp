@@ -3,10 +3,10 @@
 #pragma once
 
 #include "stakemine/config/document.hpp"
-#include "stakemine/config/value.hpp"
 #include "stakemine/experiment/judgement.hpp"
 #include "stakemine/experiment/result.hpp"
 #include "stakemine/incentive/game.hpp"
+#include "stakemine/input/value.hpp"
 #include "stakemine/statistics/paired_gain.hpp"
 
 #include <cstdint>

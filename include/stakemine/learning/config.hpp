@@ -3,7 +3,7 @@
 #pragma once
 
 #include "stakemine/config/family.hpp"
-#include "stakemine/config/input_file.hpp"
+#include "stakemine/input/input_file.hpp"
 #include "stakemine/learning/data_source.hpp"
 #include "stakemine/learning/model.hpp"
 #include "stakemine/learning/placement.hpp"

@@ -2,7 +2,7 @@
 /// Finds out what the columns of an unknown CSV file hold.
 #pragma once
 
-#include "stakemine/config/text_file.hpp"
+#include "stakemine/input/text_file.hpp"
 #include "stakemine/learning/features.hpp"
 
 #include <cstddef>
@@ -40,7 +40,7 @@ struct ColumnProfile {
 
 struct CsvProfile {
   std::uint64_t rows = 0;
-  FieldFormat format;  ///< as config/table_reader.hpp found it
+  FieldFormat format;  ///< as input/table/table_reader.hpp found it
   std::vector<ColumnProfile> columns;
   std::vector<std::uint64_t> rows_of_files{};
 };

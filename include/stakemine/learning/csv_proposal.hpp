@@ -2,7 +2,7 @@
 /// Proposes how to learn from an unknown table: what to predict, who holds the rows, and which columns are features.
 #pragma once
 
-#include "stakemine/config/table_format.hpp"
+#include "stakemine/input/table_format.hpp"
 #include "stakemine/learning/csv_profile.hpp"
 #include "stakemine/learning/csv_source.hpp"
 

@@ -2,8 +2,8 @@
 /// Member of the family DataSource.
 #pragma once
 
-#include "stakemine/config/input_file.hpp"
-#include "stakemine/config/table_format.hpp"
+#include "stakemine/input/input_file.hpp"
+#include "stakemine/input/table_format.hpp"
 #include "stakemine/learning/data_source.hpp"
 
 #include <cstddef>
@@ -13,7 +13,7 @@
 
 namespace stakemine::learning {
 
-/// A table (config/table_reader.hpp) of labelled rows. Every column is a feature, in the file's order, except
+/// A table (input/table/table_reader.hpp) of labelled rows. Every column is a feature, in the file's order, except
 /// those named by `label`, `split_column`, `ignore` and the placement. Its fields must be finite numbers, unless it is
 /// a column of texts or dates. Labels may be any text; if all are numbers, they are compared as numbers. If the model
 /// predicts numbers, the label must be one.

@@ -3,7 +3,7 @@
 /// out.
 #pragma once
 
-#include "stakemine/config/table_format.hpp"
+#include "stakemine/input/table_format.hpp"
 #include "stakemine/learning/trained_model.hpp"
 
 #include <optional>

@@ -4,9 +4,9 @@
 #pragma once
 
 #include "stakemine/config/family.hpp"
-#include "stakemine/config/input_file.hpp"
-#include "stakemine/config/table_format.hpp"
 #include "stakemine/core/time.hpp"
+#include "stakemine/input/input_file.hpp"
+#include "stakemine/input/table_format.hpp"
 
 #include <cstdint>
 #include <memory>

@@ -2,7 +2,7 @@
 /// Finds the differences between runs: in their configs, results, rounds and files.
 #pragma once
 
-#include "stakemine/config/value.hpp"
+#include "stakemine/input/value.hpp"
 #include "stakemine/report/stored_run.hpp"
 
 #include <cstdint>

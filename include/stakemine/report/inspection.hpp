@@ -2,7 +2,7 @@
 /// Describes a file of the user, and proposes a config that uses it: `stakemine inspect`.
 #pragma once
 
-#include "stakemine/config/table_format.hpp"
+#include "stakemine/input/table_format.hpp"
 #include "stakemine/learning/csv_proposal.hpp"
 
 #include <cstdint>

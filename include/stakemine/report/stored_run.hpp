@@ -2,8 +2,8 @@
 /// Reads a run directory, to render its page again or to compare runs.
 #pragma once
 
-#include "stakemine/config/value.hpp"
 #include "stakemine/experiment/result.hpp"
+#include "stakemine/input/value.hpp"
 #include "stakemine/report/manifest.hpp"
 
 #include <filesystem>

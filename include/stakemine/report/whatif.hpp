@@ -3,10 +3,10 @@
 /// does not fit the task, the answer is the measure that does, or the duration. Every answer is that of a whole run.
 #pragma once
 
-#include "stakemine/config/json_writer.hpp"
-#include "stakemine/config/value.hpp"
 #include "stakemine/experiment/judgement.hpp"
 #include "stakemine/experiment/result.hpp"
+#include "stakemine/input/json_writer.hpp"
+#include "stakemine/input/value.hpp"
 #include "stakemine/report/manifest.hpp"
 #include "stakemine/study/sweep.hpp"
 

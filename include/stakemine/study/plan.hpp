@@ -9,8 +9,8 @@
 #pragma once
 
 #include "stakemine/config/condition.hpp"
-#include "stakemine/config/value.hpp"
 #include "stakemine/experiment/judgement.hpp"
+#include "stakemine/input/value.hpp"
 #include "stakemine/study/study.hpp"
 
 #include <cstdint>

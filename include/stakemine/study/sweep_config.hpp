@@ -12,8 +12,8 @@
 #include "stakemine/config/axis.hpp"
 #include "stakemine/config/changes.hpp"
 #include "stakemine/config/forward.hpp"
-#include "stakemine/config/input_file.hpp"
 #include "stakemine/config/shipped_configs.hpp"
+#include "stakemine/input/input_file.hpp"
 
 #include <cstdint>
 #include <filesystem>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/adversary/behaviors.hpp"
 #include "stakemine/config/description.hpp"
 
+#include "adversary/behavior/behaviors.hpp"
 #include "adversary/directions.hpp"
 
 namespace stakemine::adversary {

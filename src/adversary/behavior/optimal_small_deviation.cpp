@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/adversary/behaviors.hpp"
-
+#include "adversary/behavior/behaviors.hpp"
 #include "adversary/directions.hpp"
 #include "adversary/strength_search.hpp"
 

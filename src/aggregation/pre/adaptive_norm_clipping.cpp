@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/aggregation/pre_aggregators.hpp"
-
 #include "aggregation/clipping.hpp"
+#include "aggregation/pre/pre_aggregators.hpp"
 
 #include <algorithm>
 #include <cmath>

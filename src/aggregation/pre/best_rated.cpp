@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "aggregation/pre/best_rated.hpp"
 
-#include "stakemine/aggregation/pre_aggregators.hpp"
 #include "stakemine/config/description.hpp"
-#include "stakemine/core/tree_sum.hpp"
 
+#include "aggregation/pre/pre_aggregators.hpp"
 #include "core/tie_rank.hpp"
+#include "core/tree_sum.hpp"
 
 #include <algorithm>
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/aggregation/pre_aggregators.hpp"
 #include "stakemine/config/description.hpp"
+
+#include "aggregation/pre/pre_aggregators.hpp"
 
 #include <algorithm>
 #include <limits>

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/aggregation/pre_aggregators.hpp"
-#include "stakemine/core/interruption.hpp"
-
 #include "aggregation/nearest_first.hpp"
 #include "aggregation/pair_distances.hpp"
+#include "aggregation/pre/pre_aggregators.hpp"
 #include "aggregation/row_kernels.hpp"
+#include "core/interruption.hpp"
 
 #include <algorithm>
 #include <numeric>

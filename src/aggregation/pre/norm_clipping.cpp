@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/aggregation/pre_aggregators.hpp"
 #include "stakemine/config/description.hpp"
 
 #include "aggregation/clipping.hpp"
+#include "aggregation/pre/pre_aggregators.hpp"
 
 namespace stakemine::aggregation {
 

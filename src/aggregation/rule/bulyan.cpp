@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/aggregation/distance_rules.hpp"
-#include "stakemine/core/interruption.hpp"
-
 #include "aggregation/coordinate_kernels.hpp"
 #include "aggregation/pair_distances.hpp"
+#include "aggregation/rule/distance_rules.hpp"
+#include "core/interruption.hpp"
 
 #include <algorithm>
 #include <cmath>

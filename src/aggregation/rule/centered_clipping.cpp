@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/aggregation/location_rules.hpp"
 #include "stakemine/config/description.hpp"
 
 #include "aggregation/difference_sum.hpp"
+#include "aggregation/rule/location_rules.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/aggregation/location_rules.hpp"
 #include "stakemine/config/description.hpp"
 
 #include "aggregation/difference_sum.hpp"
 #include "aggregation/geometric_minimiser.hpp"
+#include "aggregation/rule/location_rules.hpp"
 
 #include <algorithm>
 #include <array>

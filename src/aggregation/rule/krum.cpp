@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/aggregation/distance_rules.hpp"
 #include "stakemine/config/description.hpp"
 
 #include "aggregation/krum_scores.hpp"
 #include "aggregation/row_kernels.hpp"
+#include "aggregation/rule/distance_rules.hpp"
 
 #include <algorithm>
 #include <array>

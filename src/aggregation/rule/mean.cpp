@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/aggregation/rules.hpp"
-
 #include "aggregation/row_kernels.hpp"
+#include "aggregation/rule/rules.hpp"
 
 namespace stakemine::aggregation {
 

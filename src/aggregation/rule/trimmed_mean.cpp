@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/aggregation/rules.hpp"
 #include "stakemine/config/description.hpp"
-#include "stakemine/core/tree_sum.hpp"
 
 #include "aggregation/coordinate_kernels.hpp"
+#include "aggregation/rule/rules.hpp"
+#include "core/tree_sum.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/aggregation/trust_rules.hpp"
 #include "stakemine/config/description.hpp"
-#include "stakemine/core/tree_sum.hpp"
 
 #include "aggregation/row_kernels.hpp"
+#include "aggregation/rule/trust_rules.hpp"
+#include "core/tree_sum.hpp"
 
 #include <algorithm>
 #include <utility>

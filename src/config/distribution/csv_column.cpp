@@ -1,19 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/config/distributions.hpp"
 #include "stakemine/core/assert.hpp"
 
-#include "config/table/quantity_column.hpp"
+#include "config/distribution/describe_column.hpp"
+#include "config/distributions.hpp"
 
 namespace stakemine::config {
 
-const ObjectDescription& CsvColumn::Options::description() {
+const ObjectDescription& ColumnOptions::description() {
   static const auto described =
-      describe_quantity_column(Description<Options>("csv", "A column of a CSV file, one row for each node."));
+      describe_quantity_column(Description<ColumnOptions>("csv", "A column of a CSV file, one row for each node."));
   return described;
-}
-
-std::shared_ptr<const std::vector<double>> CsvColumn::load(const Options& options, const FieldOptions& cell) {
-  return read_quantity_column(options, cell, "");
 }
 
 double CsvColumn::do_sample(std::uint64_t index, KeyedRandom&) const {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/config/distributions.hpp"
-
-#include "config/table/quantity_column.hpp"
+#include "config/distribution/describe_column.hpp"
+#include "config/distributions.hpp"
 
 namespace stakemine::config {
 

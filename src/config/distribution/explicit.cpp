@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/distributions.hpp"
 #include "stakemine/core/assert.hpp"
+
+#include "config/distributions.hpp"
 
 namespace stakemine::config {
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/distributions.hpp"
+
+#include "config/distributions.hpp"
 
 namespace stakemine::config {
 

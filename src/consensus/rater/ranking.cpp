@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/description.hpp"
-#include "stakemine/consensus/ranking_rater.hpp"
 #include "stakemine/core/assert.hpp"
-#include "stakemine/core/tree_sum.hpp"
+
+#include "consensus/rater/ranking_rater.hpp"
+#include "core/tree_sum.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/table_reader.hpp"
-#include "stakemine/consensus/recorded_rater.hpp"
 
-#include "config/table/commented_rows.hpp"
+#include "consensus/rater/recorded_rater.hpp"
+#include "input/table/commented_rows.hpp"
+#include "input/table/table_reader.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/core/tree_sum.hpp"
-
 #include "consensus/yuma/arithmetic.hpp"
 #include "consensus/yuma/steps_impl.hpp"
+#include "core/tree_sum.hpp"
 
 namespace stakemine::consensus {
 

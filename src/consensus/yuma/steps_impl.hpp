@@ -4,9 +4,9 @@
 
 #include "stakemine/core/archive.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/interruption.hpp"
 
 #include "consensus/yuma/steps.hpp"
+#include "core/interruption.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -2,7 +2,8 @@
 #include "core/platform/busy_time.hpp"
 
 #include "stakemine/core/file_descriptor.hpp"
-#include "stakemine/core/now_ns.hpp"
+
+#include "core/platform/now_ns.hpp"
 
 #include <algorithm>
 #include <array>

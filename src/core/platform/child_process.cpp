@@ -2,7 +2,8 @@
 #include "core/platform/child_process.hpp"
 
 #include "stakemine/core/file_descriptor.hpp"
-#include "stakemine/core/platform.hpp"
+
+#include "core/platform/platform.hpp"
 
 #include <array>
 #include <atomic>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/core/free_memory.hpp"
+#include "core/platform/free_memory.hpp"
 
 #include "core/platform/control_groups.hpp"
 #include "core/platform/resident_memory.hpp"

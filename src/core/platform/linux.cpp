@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/core/platform.hpp"
-
 #include "core/platform/control_groups.hpp"
+#include "core/platform/platform.hpp"
 
 #include <algorithm>
 #include <cerrno>

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/config/changed_in_code.hpp"
 
-#include "stakemine/core/input_notes.hpp"
-
 #include "config/struct_walk.hpp"
 #include "core/illegal_input.hpp"
+#include "core/input_notes.hpp"
 #include "core/printable.hpp"
 #include "experiment/config/check_config.hpp"
 #include "experiment/config/features.hpp"

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/config/check_allocation.hpp"
 
-#include "stakemine/config/distributions.hpp"
-
+#include "config/distributions.hpp"
 #include "protocol/dispatch/queue_properties.hpp"
 
 #include <algorithm>

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/reader.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/nearest_name.hpp"
 #include "stakemine/network/availability.hpp"
 
 #include "core/did_you_mean.hpp"
+#include "core/nearest_name.hpp"
 #include "experiment/config/check_config.hpp"
 #include "experiment/config/defaults.hpp"
 

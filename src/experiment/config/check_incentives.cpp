@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/adversary/behaviors.hpp"
-
+#include "adversary/behavior/behaviors.hpp"
 #include "experiment/config/check_config.hpp"
 #include "experiment/config/emission_limit.hpp"
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/config/json.hpp"
 #include "stakemine/config/reader.hpp"
-#include "stakemine/privacy/accounting.hpp"
 
 #include "experiment/config/check_config.hpp"
 #include "experiment/config/refusals.hpp"
+#include "input/json/json.hpp"
 #include "learning/data/default_scaling.hpp"
+#include "privacy/accounting.hpp"
 
 #include <set>
 #include <string>

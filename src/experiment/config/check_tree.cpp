@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/config/check_tree.hpp"
 
-#include "stakemine/experiment/population.hpp"
-#include "stakemine/network/tree.hpp"
-
 #include "experiment/config/check_config.hpp"
 #include "experiment/config/conflicts.hpp"
 #include "experiment/config/refusals.hpp"
+#include "experiment/run/population.hpp"
+#include "network/tree/tree.hpp"
 
 #include <algorithm>
 #include <optional>

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/consensus/recorded_rater.hpp"
-
+#include "consensus/rater/recorded_rater.hpp"
 #include "experiment/config/check_config.hpp"
 #include "experiment/config/leaders.hpp"
 #include "experiment/config/refusals.hpp"

@@ -2,10 +2,9 @@
 #include "stakemine/experiment/config.hpp"
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/json.hpp"
-#include "stakemine/config/json_writer.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/ids.hpp"
+#include "stakemine/input/json_writer.hpp"
 
 #include "core/text_stream.hpp"
 #include "experiment/config/changed_in_code.hpp"
@@ -27,6 +26,7 @@
 #include "experiment/config/weight_source.hpp"
 #include "experiment/setup/listed_nodes.hpp"
 #include "experiment/summary/input_notes.hpp"
+#include "input/json/json.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/experiment/config_warnings.hpp"
+#include "experiment/config/config_warnings.hpp"
 
-#include "stakemine/config/cell_text.hpp"
 #include "stakemine/experiment/config.hpp"
 #include "stakemine/stake/weighting.hpp"
 
@@ -10,6 +9,7 @@
 #include "experiment/config/config_notes.hpp"
 #include "experiment/config/emission_limit.hpp"
 #include "experiment/config/protocol_defaults.hpp"
+#include "input/text/cell_text.hpp"
 #include "network/readers/topology.hpp"
 
 #include <algorithm>

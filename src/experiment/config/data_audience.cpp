@@ -2,11 +2,11 @@
 #include "experiment/config/data_audience.hpp"
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/learning/config.hpp"
 #include "stakemine/tasks/task.hpp"
 
 #include "config/written_paths.hpp"
+#include "input/json/json.hpp"
 
 #include <string>
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/config/defaults.hpp"
 
-#include "stakemine/experiment/population.hpp"
 #include "stakemine/statistics/statistics.hpp"
 
 #include "core/input_transcript.hpp"
 #include "experiment/config/features.hpp"
 #include "experiment/config/protocol_defaults.hpp"
 #include "experiment/config/usable_cores.hpp"
+#include "experiment/run/population.hpp"
 #include "experiment/summary/cost.hpp"
 
 #include <algorithm>

@@ -19,8 +19,9 @@
 #pragma once
 
 #include "stakemine/experiment/config.hpp"
-#include "stakemine/network/tree.hpp"
 #include "stakemine/protocol/population.hpp"
+
+#include "network/tree/tree.hpp"
 
 #include <optional>
 #include <string_view>

@@ -3,17 +3,16 @@
 /// asks members for their properties, and never for their names.
 #pragma once
 
-#include "stakemine/adversary/behaviors.hpp"
-#include "stakemine/aggregation/pre_aggregators.hpp"
-#include "stakemine/consensus/recorded_rater.hpp"
-#include "stakemine/learning/compressions.hpp"
-#include "stakemine/learning/distributed_gradient.hpp"
-#include "stakemine/learning/federated_averaging.hpp"
-
-#include "config/opening_old_study.hpp"
+#include "adversary/behavior/behaviors.hpp"
+#include "aggregation/pre/pre_aggregators.hpp"
+#include "consensus/rater/recorded_rater.hpp"
 #include "experiment/config/conflicts.hpp"
 #include "experiment/config/leaders.hpp"
 #include "experiment/config/stop_condition.hpp"
+#include "input/opening_old_study.hpp"
+#include "learning/training/compressions.hpp"
+#include "learning/training/distributed_gradient.hpp"
+#include "learning/training/federated_averaging.hpp"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/config/fixed_defaults.hpp"
 
-#include "stakemine/config/units.hpp"
+#include "stakemine/input/units.hpp"
 
 #include "experiment/config/changed_in_code.hpp"
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/config/group_columns.hpp"
 
-#include "stakemine/config/cell_text.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/input_notes.hpp"
 
 #include "config/field_entries.hpp"
-#include "config/table/column_roles.hpp"
-#include "config/table/named_column.hpp"
+#include "core/input_notes.hpp"
+#include "input/table/column_roles.hpp"
+#include "input/table/named_column.hpp"
+#include "input/text/cell_text.hpp"
 
 #include <algorithm>
 #include <array>

@@ -3,9 +3,9 @@
 #pragma once
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/table_reader.hpp"
 
 #include "experiment/config/node_table.hpp"
+#include "input/table/table_reader.hpp"
 
 namespace stakemine::experiment {
 

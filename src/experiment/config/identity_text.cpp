@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/config/identity_text.hpp"
 
-#include "stakemine/config/json.hpp"
 #include "stakemine/experiment/config.hpp"
 
 #include "config/interpreter.hpp"
 #include "config/parameter_units.hpp"
 #include "core/normal_path.hpp"
+#include "input/json/json.hpp"
 
 #include <filesystem>
 #include <map>

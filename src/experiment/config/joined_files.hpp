@@ -2,7 +2,7 @@
 /// Keeps the list of a config's input files across edits.
 #pragma once
 
-#include "stakemine/config/input_file.hpp"
+#include "stakemine/input/input_file.hpp"
 
 #include "core/normal_path.hpp"
 

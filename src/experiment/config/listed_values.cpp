@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/config/listed_values.hpp"
 
-#include "stakemine/config/distributions.hpp"
-
+#include "config/distributions.hpp"
 #include "experiment/config/check_config.hpp"
 #include "experiment/config/node_table.hpp"
 

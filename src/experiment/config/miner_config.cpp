@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Describes and checks a group of miners.
-#include "stakemine/adversary/behaviors.hpp"
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/distributions.hpp"
 #include "stakemine/core/ids.hpp"
 #include "stakemine/experiment/config.hpp"
 
+#include "adversary/behavior/behaviors.hpp"
+#include "config/distributions.hpp"
 #include "experiment/config/check_config.hpp"
 #include "experiment/config/listed_values.hpp"
 #include "experiment/config/node_table.hpp"

@@ -2,9 +2,10 @@
 #include "experiment/config/network_defaults.hpp"
 
 #include "stakemine/network/full_mesh.hpp"
-#include "stakemine/network/graph.hpp"
-#include "stakemine/network/regions.hpp"
-#include "stakemine/network/star.hpp"
+
+#include "network/graph.hpp"
+#include "network/regions.hpp"
+#include "network/star.hpp"
 
 #include <algorithm>
 #include <memory>

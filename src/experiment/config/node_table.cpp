@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/config/node_table.hpp"
 
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/digest.hpp"
-#include "stakemine/core/input_notes.hpp"
 
 #include "config/field_entries.hpp"
 #include "config/struct_walk.hpp"
-#include "config/table/row_filter.hpp"
 #include "config/written_paths.hpp"
+#include "core/input_notes.hpp"
 #include "experiment/config/group_columns.hpp"
 #include "experiment/config/repeated_names.hpp"
+#include "input/json/json.hpp"
+#include "input/table/row_filter.hpp"
 
 #include <algorithm>
 #include <cstdint>

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/table_format.hpp"
 #include "stakemine/experiment/config.hpp"
+#include "stakemine/input/table_format.hpp"
 
 #include <cstdint>
 #include <map>

@@ -2,13 +2,14 @@
 #include "experiment/config/old_formats.hpp"
 
 #include "stakemine/config/changes.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/experiment/config.hpp"
 
+#include "config/json_file.hpp"
 #include "config/member_defaults.hpp"
-#include "config/opening_old_study.hpp"
 #include "config/spellings.hpp"
+#include "input/json/json.hpp"
+#include "input/opening_old_study.hpp"
 
 #include <algorithm>
 #include <array>

@@ -2,7 +2,7 @@
 /// Releases before 0.16.0 had other defaults. A config that they have stored gets the values that it ran with.
 #pragma once
 
-#include "stakemine/config/value.hpp"
+#include "stakemine/input/value.hpp"
 
 #include <cstdint>
 #include <string>

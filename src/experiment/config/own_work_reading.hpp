@@ -3,9 +3,9 @@
 #pragma once
 
 #include "stakemine/config/reader.hpp"
-#include "stakemine/core/platform.hpp"
 #include "stakemine/experiment/config.hpp"
 
+#include "core/platform/platform.hpp"
 #include "experiment/config/refusals.hpp"
 #include "tasks/own/own_work_task.hpp"
 

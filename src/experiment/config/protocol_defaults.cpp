@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/config/protocol_defaults.hpp"
 
-#include "config/opening_old_study.hpp"
 #include "experiment/config/check_allocation.hpp"
 #include "experiment/config/features.hpp"
 #include "experiment/config/usable_cores.hpp"
+#include "input/opening_old_study.hpp"
 #include "protocol/dispatch/queue_properties.hpp"
 
 #include <algorithm>

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/config/reference_speed.hpp"
 
-#include "stakemine/config/distributions.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/random.hpp"
-#include "stakemine/tasks/timing_task.hpp"
 
-#include "config/known_units.hpp"
+#include "config/distributions.hpp"
 #include "experiment/summary/assumed_values.hpp"
+#include "input/text/known_units.hpp"
+#include "tasks/timing_task.hpp"
 
 #include <algorithm>
 #include <cstdint>

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/config/stop_condition.hpp"
 
-#include "stakemine/config/cell_text.hpp"
 #include "stakemine/config/reader.hpp"
-#include "stakemine/core/nearest_name.hpp"
 #include "stakemine/protocol/round_metrics.hpp"
 
 #include "core/did_you_mean.hpp"
+#include "core/nearest_name.hpp"
 #include "experiment/config/refusals.hpp"
+#include "input/text/cell_text.hpp"
 #include "tasks/own/own_work_task.hpp"
 #include "tasks/own/work_metrics.hpp"
 

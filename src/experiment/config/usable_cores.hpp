@@ -2,7 +2,8 @@
 #pragma once
 
 #include "stakemine/experiment/config.hpp"
-#include "stakemine/tasks/timing_task.hpp"
+
+#include "tasks/timing_task.hpp"
 
 #include <cstdint>
 

@@ -2,9 +2,9 @@
 #include "stakemine/experiment/validator_config.hpp"
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/consensus/recorded_rater.hpp"
 #include "stakemine/core/error.hpp"
 
+#include "consensus/rater/recorded_rater.hpp"
 #include "experiment/config/validator_codec.hpp"
 #include "protocol/leader/forge_aggregate.hpp"
 

@@ -2,7 +2,7 @@
 /// Says what each figure of a run means. Studies and reports read this table, and never guess from a name.
 #pragma once
 
-#include "stakemine/experiment/figure_units.hpp"
+#include "experiment/figures/figure_units.hpp"
 
 #include <string>
 #include <string_view>

@@ -2,12 +2,12 @@
 #include "experiment/joining/joining_run.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/engine/workers.hpp"
-#include "stakemine/statistics/paired_intervals.hpp"
 
+#include "engine/workers.hpp"
 #include "experiment/joining/joining_rows.hpp"
 #include "experiment/joining/lone_trainings.hpp"
 #include "experiment/summary/design_effect.hpp"
+#include "statistics/paired_intervals.hpp"
 
 #include <algorithm>
 #include <cmath>

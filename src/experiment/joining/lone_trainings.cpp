@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/joining/lone_trainings.hpp"
 
-#include "stakemine/core/interruption.hpp"
-#include "stakemine/engine/workers.hpp"
-#include "stakemine/learning/sequential_training.hpp"
 #include "stakemine/protocol/model_workload.hpp"
 #include "stakemine/protocol/work_plan.hpp"
 
+#include "core/interruption.hpp"
+#include "engine/workers.hpp"
 #include "experiment/joining/joining_rows.hpp"
 #include "experiment/joining/pooled_training.hpp"
+#include "experiment/run/checkpoints.hpp"
 #include "experiment/run/run_stop.hpp"
+#include "learning/training/sequential_training.hpp"
 #include "protocol/as_model_workload.hpp"
 
 #include <algorithm>

@@ -2,11 +2,11 @@
 #include "experiment/joining/pooled_training.hpp"
 
 #include "stakemine/learning/config.hpp"
-#include "stakemine/learning/distributed_gradient.hpp"
-#include "stakemine/learning/federated_averaging.hpp"
-#include "stakemine/learning/scaffold.hpp"
 
 #include "experiment/config/protocol_defaults.hpp"
+#include "learning/training/distributed_gradient.hpp"
+#include "learning/training/federated_averaging.hpp"
+#include "learning/training/scaffold.hpp"
 
 #include <algorithm>
 #include <cmath>

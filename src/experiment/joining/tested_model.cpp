@@ -2,11 +2,11 @@
 #include "experiment/joining/tested_model.hpp"
 
 #include "stakemine/core/assert.hpp"
-#include "stakemine/core/interruption.hpp"
-#include "stakemine/learning/row_block.hpp"
 #include "stakemine/statistics/statistics.hpp"
 
+#include "core/interruption.hpp"
 #include "experiment/summary/design_effect.hpp"
+#include "learning/data/row_block.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/resources/compared_updates.hpp"
 
-#include "stakemine/aggregation/pre_aggregators.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/tree_sum.hpp"
 
 #include "aggregation/pair_distances.hpp"
+#include "aggregation/pre/pre_aggregators.hpp"
+#include "core/tree_sum.hpp"
 #include "experiment/config/check_tree.hpp"
 
 #include <algorithm>

@@ -2,24 +2,24 @@
 #include "experiment/resources/feature_memory.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/experiment/memory.hpp"
-#include "stakemine/learning/coordinator_placement.hpp"
-#include "stakemine/network/regions.hpp"
-#include "stakemine/tasks/timing_task.hpp"
 
 #include "core/memory_limit.hpp"
 #include "core/out_of_memory.hpp"
 #include "experiment/config/protocol_defaults.hpp"
 #include "experiment/config/usable_cores.hpp"
+#include "experiment/run/memory.hpp"
 #include "experiment/run/network_run.hpp"
 #include "experiment/run/streaming.hpp"
+#include "learning/placement/coordinator_placement.hpp"
 #include "network/readers/whole_graph.hpp"
+#include "network/regions.hpp"
 #include "protocol/dispatch/chunk_queues.hpp"
 #include "protocol/dispatch/extra_work.hpp"
 #include "protocol/dispatch/queue_properties.hpp"
 #include "stake/capped_stakes.hpp"
 #include "stake/weighting/capped_share.hpp"
 #include "tasks/draw_lengths.hpp"
+#include "tasks/timing_task.hpp"
 
 #include <algorithm>
 

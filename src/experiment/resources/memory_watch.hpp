@@ -3,10 +3,10 @@
 #pragma once
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/engine/ticker.hpp"
 #include "stakemine/experiment/result.hpp"
 
 #include "core/out_of_memory.hpp"
+#include "engine/ticker.hpp"
 #include "experiment/resources/feature_memory.hpp"
 
 #include <atomic>

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/resources/slow_parts.hpp"
 
-#include "stakemine/experiment/memory.hpp"
-
 #include "experiment/config/check_tree.hpp"
 #include "experiment/config/protocol_defaults.hpp"
+#include "experiment/run/memory.hpp"
 #include "experiment/run/streaming.hpp"
 #include "network/readers/whole_graph.hpp"
 #include "protocol/exchange/ring_pattern.hpp"

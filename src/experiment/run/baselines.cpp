@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/aggregation/rules.hpp"
 #include "stakemine/config/changes.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/experiment/judgement.hpp"
-#include "stakemine/experiment/population.hpp"
 
+#include "aggregation/rule/rules.hpp"
 #include "experiment/config/defaults.hpp"
 #include "experiment/config/protocol_defaults.hpp"
 #include "experiment/run/network_run.hpp"
+#include "experiment/run/population.hpp"
+#include "input/json/json.hpp"
 
 #include <algorithm>
 #include <cmath>

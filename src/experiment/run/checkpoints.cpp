@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/experiment/checkpoints.hpp"
+#include "experiment/run/checkpoints.hpp"
 
 #include "stakemine/core/content_hash.hpp"
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/file_descriptor.hpp"
-#include "stakemine/core/file_owner.hpp"
-#include "stakemine/core/now_ns.hpp"
 #include "stakemine/core/owned_folder.hpp"
 #include "stakemine/core/versions.hpp"
 
+#include "core/file_owner.hpp"
 #include "core/platform/folder_access.hpp"
+#include "core/platform/now_ns.hpp"
 
 #include <algorithm>
 #include <array>

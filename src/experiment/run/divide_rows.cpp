@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/config/distributions.hpp"
-#include "stakemine/config/json.hpp"
-#include "stakemine/config/table_reader.hpp"
-
-#include "config/table/row_filter.hpp"
+#include "config/distributions.hpp"
 #include "experiment/config/check_config.hpp"
+#include "input/json/json.hpp"
+#include "input/table/row_filter.hpp"
+#include "input/table/table_reader.hpp"
 
 #include <algorithm>
 #include <cmath>

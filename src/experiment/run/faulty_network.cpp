@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/run/faulty_network.hpp"
 
-#include "stakemine/experiment/population.hpp"
-#include "stakemine/network/regions.hpp"
-
 #include "experiment/config/leaders.hpp"
+#include "experiment/run/population.hpp"
 #include "network/readers/whole_graph.hpp"
+#include "network/regions.hpp"
 
 #include <algorithm>
 

@@ -5,12 +5,12 @@
 #include "stakemine/experiment/config.hpp"
 #include "stakemine/network/availability.hpp"
 #include "stakemine/network/network_model.hpp"
-#include "stakemine/network/tree_network.hpp"
-#include "stakemine/protocol/faulty_transport.hpp"
 #include "stakemine/protocol/network_transport.hpp"
 #include "stakemine/protocol/population.hpp"
 #include "stakemine/protocol/round_record.hpp"
 
+#include "network/tree/tree_network.hpp"
+#include "protocol/faulty_transport.hpp"
 #include "protocol/transport/tree_transport.hpp"
 
 #include <functional>

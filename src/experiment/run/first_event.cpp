@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/experiment/first_event.hpp"
+#include "experiment/run/first_event.hpp"
 
-#include "stakemine/core/interruption.hpp"
 #include "stakemine/experiment/simulate.hpp"
+
+#include "core/interruption.hpp"
 
 #include <span>
 #include <utility>

@@ -2,12 +2,12 @@
 /// Ends a run at a mistake in a user's member, so that its finished rounds are kept.
 #pragma once
 
-#include "stakemine/config/python_name.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/protocol/protocol_run.hpp"
 
+#include "config/python_name.hpp"
 #include "core/printable.hpp"
 #include "experiment/run/network_run.hpp"
+#include "protocol/protocol_run.hpp"
 
 #include <exception>
 #include <new>

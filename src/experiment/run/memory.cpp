@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/experiment/memory.hpp"
+#include "experiment/run/memory.hpp"
 
-#include "stakemine/core/branched_sum.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/free_memory.hpp"
-#include "stakemine/core/input_notes.hpp"
-#include "stakemine/core/tree_sum.hpp"
-#include "stakemine/engine/workers.hpp"
-#include "stakemine/network/regions.hpp"
 #include "stakemine/protocol/round_history.hpp"
 
 #include "aggregation/pair_distances.hpp"
+#include "core/branched_sum.hpp"
+#include "core/input_notes.hpp"
 #include "core/out_of_memory.hpp"
 #include "core/platform/control_groups.hpp"
+#include "core/platform/free_memory.hpp"
+#include "core/tree_sum.hpp"
+#include "engine/workers.hpp"
 #include "experiment/config/check_tree.hpp"
 #include "experiment/config/protocol_defaults.hpp"
-#include "experiment/resources/feature_memory.hpp"
 #include "experiment/joining/joining_run.hpp"
+#include "experiment/resources/feature_memory.hpp"
 #include "experiment/run/run_keeper.hpp"
 #include "experiment/run/streaming.hpp"
+#include "network/regions.hpp"
 
 #include <algorithm>
 

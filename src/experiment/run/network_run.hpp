@@ -3,12 +3,12 @@
 #pragma once
 
 #include "stakemine/engine/runtime.hpp"
-#include "stakemine/experiment/variants.hpp"
-#include "stakemine/protocol/faulty_transport.hpp"
 #include "stakemine/protocol/population.hpp"
-#include "stakemine/protocol/run_outcome.hpp"
 
+#include "experiment/run/variants.hpp"
 #include "experiment/summary/warning_kinds.hpp"
+#include "protocol/faulty_transport.hpp"
+#include "protocol/run_outcome.hpp"
 
 #include <memory>
 #include <optional>

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/experiment/population.hpp"
+#include "experiment/run/population.hpp"
 
-#include "stakemine/config/distributions.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/input_notes.hpp"
 #include "stakemine/core/random.hpp"
-#include "stakemine/core/tree_sum.hpp"
-#include "stakemine/engine/workers.hpp"
 
+#include "config/distributions.hpp"
+#include "core/input_notes.hpp"
+#include "core/tree_sum.hpp"
+#include "engine/workers.hpp"
 #include "experiment/config/usable_cores.hpp"
 #include "experiment/setup/forgery.hpp"
 #include "experiment/setup/listed_nodes.hpp"

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/core/tree_sum.hpp"
 #include "stakemine/learning/config.hpp"
 #include "stakemine/statistics/statistics.hpp"
 
+#include "core/tree_sum.hpp"
+#include "experiment/run/network_run.hpp"
 #include "experiment/setup/carried_privacy.hpp"
 #include "experiment/setup/common_grid.hpp"
-#include "experiment/run/network_run.hpp"
 #include "protocol/differential_privacy.hpp"
 
 #include <algorithm>

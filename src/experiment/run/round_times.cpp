@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/run/round_times.hpp"
 
-#include "stakemine/protocol/messages.hpp"
+#include "protocol/messages.hpp"
 
 #include <algorithm>
 #include <bit>

@@ -2,8 +2,9 @@
 #include "experiment/run/run_keeper.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/free_memory.hpp"
-#include "stakemine/core/interruption.hpp"
+
+#include "core/interruption.hpp"
+#include "core/platform/free_memory.hpp"
 
 #include <new>
 #include <utility>

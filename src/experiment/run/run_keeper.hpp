@@ -3,16 +3,16 @@
 #pragma once
 
 #include "stakemine/engine/runtime.hpp"
-#include "stakemine/experiment/checkpoints.hpp"
-#include "stakemine/experiment/round_spool.hpp"
 #include "stakemine/network/network.hpp"
-#include "stakemine/protocol/checkpoint_sink.hpp"
 #include "stakemine/protocol/network_transport.hpp"
-#include "stakemine/protocol/protocol_run.hpp"
 
-#include "experiment/setup/coordinator_machine.hpp"
+#include "experiment/run/checkpoints.hpp"
 #include "experiment/run/faulty_network.hpp"
+#include "experiment/run/round_spool.hpp"
 #include "experiment/run/run_stop.hpp"
+#include "experiment/setup/coordinator_machine.hpp"
+#include "protocol/checkpoint_sink.hpp"
+#include "protocol/protocol_run.hpp"
 
 #include <chrono>
 #include <optional>

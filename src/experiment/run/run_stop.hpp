@@ -3,7 +3,8 @@
 #pragma once
 
 #include "stakemine/core/time.hpp"
-#include "stakemine/engine/ticker.hpp"
+
+#include "engine/ticker.hpp"
 
 #include <atomic>
 #include <exception>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/tree_sum.hpp"
 
+#include "core/tree_sum.hpp"
 #include "experiment/run/network_run.hpp"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/run/streaming.hpp"
 
-#include "stakemine/protocol/protocol_run.hpp"
+#include "protocol/protocol_run.hpp"
 
 #include <algorithm>
 

@@ -2,11 +2,11 @@
 #include "experiment/run/tree_run.hpp"
 
 #include "stakemine/experiment/judgement.hpp"
-#include "stakemine/network/star.hpp"
 #include "stakemine/statistics/statistics.hpp"
 
 #include "experiment/config/check_tree.hpp"
 #include "experiment/config/defaults.hpp"
+#include "network/star.hpp"
 
 #include <algorithm>
 

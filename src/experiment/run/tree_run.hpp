@@ -3,9 +3,9 @@
 #pragma once
 
 #include "stakemine/experiment/tree_report.hpp"
-#include "stakemine/network/tree_network.hpp"
 
 #include "experiment/run/network_run.hpp"
+#include "network/tree/tree_network.hpp"
 
 #include <memory>
 #include <span>

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/experiment/variants.hpp"
+#include "experiment/run/variants.hpp"
 
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/interruption.hpp"
-#include "stakemine/experiment/memory.hpp"
-#include "stakemine/tasks/loaded_data.hpp"
 
+#include "core/interruption.hpp"
 #include "experiment/config/changed_in_code.hpp"
 #include "experiment/config/fixed_defaults.hpp"
-#include "experiment/setup/listed_nodes.hpp"
+#include "experiment/run/memory.hpp"
 #include "experiment/run/network_run.hpp"
 #include "experiment/run/run_stop.hpp"
+#include "experiment/setup/listed_nodes.hpp"
 #include "experiment/summary/input_notes.hpp"
+#include "tasks/loaded_data.hpp"
 
 #include <algorithm>
 #include <cctype>

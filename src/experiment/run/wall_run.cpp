@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/run/wall_run.hpp"
 
-#include "stakemine/core/tree_sum.hpp"
-#include "stakemine/engine/workers.hpp"
-#include "stakemine/network/star.hpp"
-
+#include "core/tree_sum.hpp"
+#include "engine/workers.hpp"
 #include "experiment/config/leaders.hpp"
 #include "experiment/run/network_run.hpp"
 #include "experiment/summary/warning_kinds.hpp"
+#include "network/star.hpp"
 #include "protocol/live/recording.hpp"
 
 #include <algorithm>

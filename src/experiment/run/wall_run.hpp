@@ -4,9 +4,9 @@
 
 #include "stakemine/engine/runtime.hpp"
 #include "stakemine/experiment/simulate.hpp"
-#include "stakemine/protocol/protocol_run.hpp"
 
 #include "protocol/live/real_time.hpp"
+#include "protocol/protocol_run.hpp"
 
 #include <optional>
 

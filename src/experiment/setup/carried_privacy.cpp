@@ -3,8 +3,8 @@
 
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/privacy/accounting.hpp"
 
+#include "privacy/accounting.hpp"
 #include "protocol/differential_privacy.hpp"
 
 #include <algorithm>

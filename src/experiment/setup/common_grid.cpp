@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/setup/common_grid.hpp"
 
-#include "stakemine/learning/compressions.hpp"
+#include "learning/training/compressions.hpp"
 
 #include <algorithm>
 #include <bit>

@@ -3,9 +3,9 @@
 #pragma once
 
 #include "stakemine/experiment/config.hpp"
-#include "stakemine/protocol/protocol_run.hpp"
 
 #include "experiment/run/faulty_network.hpp"
+#include "protocol/protocol_run.hpp"
 #include "protocol/transport/queued_transport.hpp"
 #include "protocol/transport/virtual_carrier.hpp"
 

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/setup/forgery.hpp"
 
-#include "stakemine/adversary/behaviors.hpp"
 #include "stakemine/core/digest.hpp"
+
+#include "adversary/behavior/behaviors.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -2,16 +2,16 @@
 #include "experiment/setup/listed_nodes.hpp"
 
 #include "stakemine/core/ids.hpp"
-#include "stakemine/experiment/population.hpp"
 #include "stakemine/network/full_mesh.hpp"
-#include "stakemine/network/graph.hpp"
-#include "stakemine/network/regions.hpp"
-#include "stakemine/network/star.hpp"
 #include "stakemine/stake/apportionment.hpp"
 
 #include "experiment/config/node_table.hpp"
+#include "experiment/run/population.hpp"
 #include "experiment/setup/row_orders.hpp"
+#include "network/graph.hpp"
 #include "network/outage/drawn_rows.hpp"
+#include "network/regions.hpp"
+#include "network/star.hpp"
 
 #include <algorithm>
 #include <cstdint>

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/setup/tcp_pauses.hpp"
 
-#include "stakemine/protocol/link_delay.hpp"
-
 #include "experiment/config/network_defaults.hpp"
 #include "experiment/run/faulty_network.hpp"
 #include "experiment/summary/cost.hpp"
 #include "protocol/dispatch/shard_lengths.hpp"
+#include "protocol/link_delay.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/aggregation_warnings.hpp"
 
-#include "stakemine/aggregation/distance_rules.hpp"
-#include "stakemine/aggregation/pre_aggregators.hpp"
+#include "aggregation/pre/pre_aggregators.hpp"
+#include "aggregation/rule/distance_rules.hpp"
 
 #include <algorithm>
 #include <limits>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/assumed_hardware.hpp"
 
-#include "stakemine/config/units.hpp"
+#include "stakemine/input/units.hpp"
 
 #include "experiment/config/defaults.hpp"
 #include "experiment/config/fixed_defaults.hpp"

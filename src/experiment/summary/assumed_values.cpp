@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/assumed_values.hpp"
 
-#include "stakemine/config/cell_text.hpp"
 #include "stakemine/network/full_mesh.hpp"
-#include "stakemine/network/regions.hpp"
-#include "stakemine/network/star.hpp"
 
 #include "experiment/config/leaders.hpp"
 #include "experiment/config/network_defaults.hpp"
+#include "input/text/cell_text.hpp"
 #include "network/readers/whole_graph.hpp"
+#include "network/regions.hpp"
+#include "network/star.hpp"
 
 #include <algorithm>
 #include <optional>

@@ -2,8 +2,9 @@
 #include "experiment/summary/chance_faults.hpp"
 
 #include "stakemine/experiment/config.hpp"
-#include "stakemine/network/slowdowns.hpp"
 #include "stakemine/protocol/population.hpp"
+
+#include "network/slowdowns.hpp"
 
 #include <algorithm>
 #include <memory>

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/coordinator_load.hpp"
 
-#include "stakemine/core/tree_sum.hpp"
-
+#include "core/tree_sum.hpp"
 #include "experiment/config/check_tree.hpp"
 #include "experiment/run/network_run.hpp"
 #include "experiment/summary/warning_kinds.hpp"

@@ -2,12 +2,12 @@
 #include "experiment/summary/cost.hpp"
 
 #include "stakemine/network/full_mesh.hpp"
-#include "stakemine/network/graph.hpp"
-#include "stakemine/network/regions.hpp"
-#include "stakemine/network/star.hpp"
-#include "stakemine/network/tree.hpp"
 
 #include "experiment/config/defaults.hpp"
+#include "network/graph.hpp"
+#include "network/regions.hpp"
+#include "network/star.hpp"
+#include "network/tree/tree.hpp"
 
 #include <algorithm>
 

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/default_notes.hpp"
 
-#include "stakemine/config/distributions.hpp"
-#include "stakemine/config/units.hpp"
+#include "stakemine/input/units.hpp"
 #include "stakemine/tasks/task.hpp"
-#include "stakemine/tasks/timing_task.hpp"
 
+#include "config/distributions.hpp"
 #include "experiment/run/network_run.hpp"
 #include "experiment/summary/assumed_hardware.hpp"
 #include "experiment/summary/assumed_values.hpp"
 #include "experiment/summary/hub_place.hpp"
 #include "experiment/summary/message_times.hpp"
 #include "experiment/summary/window_time.hpp"
+#include "tasks/timing_task.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/honest_losses.hpp"
 
-#include "stakemine/core/tree_sum.hpp"
+#include "core/tree_sum.hpp"
 
 #include <vector>
 

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/hub_place.hpp"
 
-#include "stakemine/config/cell_text.hpp"
-#include "stakemine/network/regions.hpp"
-
 #include "experiment/config/leaders.hpp"
 #include "experiment/summary/assumed_values.hpp"
+#include "input/text/cell_text.hpp"
+#include "network/regions.hpp"
 
 #include <algorithm>
 #include <vector>

@@ -2,8 +2,8 @@
 #include "experiment/summary/input_notes.hpp"
 
 #include "stakemine/config/changes.hpp"
-#include "stakemine/core/input_notes.hpp"
 
+#include "core/input_notes.hpp"
 #include "core/normal_path.hpp"
 #include "core/printable.hpp"
 #include "core/quoted_cells.hpp"

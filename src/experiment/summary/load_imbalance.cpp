@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/load_imbalance.hpp"
 
-#include "stakemine/stake/apportionment_rules.hpp"
-
 #include "experiment/config/check_allocation.hpp"
 #include "experiment/summary/warning_kinds.hpp"
 #include "protocol/dispatch/queue_properties.hpp"
+#include "stake/allocation/apportionment_rules.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/long_shards.hpp"
 
-#include "stakemine/engine/workers.hpp"
-#include "stakemine/experiment/population.hpp"
-
+#include "engine/workers.hpp"
 #include "experiment/run/network_run.hpp"
+#include "experiment/run/population.hpp"
 #include "protocol/dispatch/shard_lengths.hpp"
 #include "tasks/draw_lengths.hpp"
 

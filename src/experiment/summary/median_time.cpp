@@ -2,9 +2,9 @@
 #include "experiment/summary/median_time.hpp"
 
 #include "stakemine/statistics/statistics.hpp"
-#include "stakemine/tasks/timing_task.hpp"
 
 #include "tasks/draw_lengths.hpp"
+#include "tasks/timing_task.hpp"
 
 #include <algorithm>
 #include <vector>

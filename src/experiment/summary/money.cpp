@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/core/tree_sum.hpp"
-#include "stakemine/incentive/agreement.hpp"
 #include "stakemine/statistics/statistics.hpp"
 
+#include "core/tree_sum.hpp"
 #include "experiment/run/network_run.hpp"
+#include "incentive/agreement.hpp"
 
 #include <algorithm>
 #include <cmath>

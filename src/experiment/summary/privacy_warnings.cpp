@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/privacy_warnings.hpp"
 
-#include "stakemine/core/interruption.hpp"
-#include "stakemine/tasks/learning_workload.hpp"
-
+#include "core/interruption.hpp"
 #include "experiment/config/check_tree.hpp"
 #include "experiment/setup/carried_privacy.hpp"
 #include "protocol/differential_privacy.hpp"
+#include "tasks/learning_workload.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/shared_links.hpp"
 
-#include "stakemine/config/cell_text.hpp"
-#include "stakemine/network/star.hpp"
-#include "stakemine/network/tree.hpp"
-
 #include "experiment/summary/equal_miners.hpp"
 #include "experiment/tally/wait_totals.hpp"
+#include "input/text/cell_text.hpp"
+#include "network/star.hpp"
+#include "network/tree/tree.hpp"
 
 #include <algorithm>
 #include <map>

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/digest.hpp"
-#include "stakemine/core/tree_sum.hpp"
-#include "stakemine/engine/workers.hpp"
 #include "stakemine/experiment/judgement.hpp"
 #include "stakemine/incentive/fairness.hpp"
 #include "stakemine/statistics/statistics.hpp"
 
 #include "core/byte_count.hpp"
+#include "core/tree_sum.hpp"
+#include "engine/workers.hpp"
 #include "experiment/config/stop_condition.hpp"
 #include "experiment/run/network_run.hpp"
 #include "experiment/summary/approximation_warnings.hpp"

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/training_warnings.hpp"
 
-#include "stakemine/adversary/behaviors.hpp"
-#include "stakemine/core/tree_sum.hpp"
 #include "stakemine/learning/client_sampling.hpp"
-#include "stakemine/learning/distributed_gradient.hpp"
-#include "stakemine/learning/softmax_regression.hpp"
+
+#include "adversary/behavior/behaviors.hpp"
+#include "core/tree_sum.hpp"
+#include "learning/model/softmax_regression.hpp"
+#include "learning/training/distributed_gradient.hpp"
 
 #include <algorithm>
 #include <cmath>

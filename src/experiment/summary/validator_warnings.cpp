@@ -2,12 +2,12 @@
 #include "experiment/summary/validator_warnings.hpp"
 
 #include "stakemine/network/full_mesh.hpp"
-#include "stakemine/network/graph.hpp"
-#include "stakemine/network/regions.hpp"
-#include "stakemine/network/star.hpp"
 
 #include "experiment/config/leaders.hpp"
 #include "experiment/summary/assumed_values.hpp"
+#include "network/graph.hpp"
+#include "network/regions.hpp"
+#include "network/star.hpp"
 
 #include <algorithm>
 #include <string_view>

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/core/tree_sum.hpp"
-
+#include "core/tree_sum.hpp"
 #include "experiment/run/network_run.hpp"
 
 namespace stakemine::experiment {

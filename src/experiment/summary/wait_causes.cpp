@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/wait_causes.hpp"
 
-#include "stakemine/config/distributions.hpp"
 #include "stakemine/experiment/judgement.hpp"
-#include "stakemine/network/tcp.hpp"
 
+#include "config/distributions.hpp"
 #include "experiment/config/leaders.hpp"
 #include "experiment/config/network_defaults.hpp"
 #include "experiment/run/wall_run.hpp"
+#include "network/tcp.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Finds settings that are legal, but do not do in this run what their users expect.
-#include "stakemine/config/cell_text.hpp"
-#include "stakemine/experiment/population.hpp"
 #include "stakemine/learning/client_sampling.hpp"
 #include "stakemine/protocol/model_workload.hpp"
 #include "stakemine/protocol/staleness.hpp"
@@ -10,6 +8,7 @@
 #include "experiment/config/protocol_defaults.hpp"
 #include "experiment/run/faulty_network.hpp"
 #include "experiment/run/network_run.hpp"
+#include "experiment/run/population.hpp"
 #include "experiment/summary/aggregation_warnings.hpp"
 #include "experiment/summary/approximation_warnings.hpp"
 #include "experiment/summary/exceeded_cap.hpp"
@@ -18,6 +17,7 @@
 #include "experiment/summary/privacy_warnings.hpp"
 #include "experiment/summary/training_warnings.hpp"
 #include "experiment/summary/warning_kinds.hpp"
+#include "input/text/cell_text.hpp"
 #include "protocol/as_model_workload.hpp"
 
 #include <algorithm>

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/window_time.hpp"
 
-#include "stakemine/network/regions.hpp"
-#include "stakemine/network/tcp.hpp"
-
 #include "experiment/config/network_defaults.hpp"
+#include "network/regions.hpp"
+#include "network/tcp.hpp"
 
 #include <algorithm>
 #include <optional>

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/tally/region_tally.hpp"
 
-#include "stakemine/network/regions.hpp"
-
 #include "experiment/config/leaders.hpp"
 #include "experiment/run/faulty_network.hpp"
 #include "experiment/run/network_run.hpp"
+#include "network/regions.hpp"
 
 #include <algorithm>
 

@@ -2,7 +2,8 @@
 #include "stakemine/incentive/contribution.hpp"
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/incentive/gradient_similarity.hpp"
+
+#include "incentive/value/gradient_similarity.hpp"
 
 #include <array>
 #include <cmath>

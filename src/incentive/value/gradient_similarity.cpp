@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/incentive/gradient_similarity.hpp"
+#include "incentive/value/gradient_similarity.hpp"
 
 #include "incentive/dot.hpp"
 

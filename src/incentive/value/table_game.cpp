@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/tree_sum.hpp"
-#include "stakemine/incentive/value.hpp"
+
+#include "core/tree_sum.hpp"
+#include "incentive/value/value.hpp"
 
 #include <algorithm>
 #include <array>

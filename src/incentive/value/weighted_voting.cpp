@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/error.hpp"
-#include "stakemine/incentive/value.hpp"
+
+#include "incentive/value/value.hpp"
 
 #include <algorithm>
 #include <bit>

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "learning/data/column_doubts.hpp"
 
-#include "stakemine/core/input_notes.hpp"
-#include "stakemine/core/nearest_name.hpp"
-
+#include "core/input_notes.hpp"
+#include "core/nearest_name.hpp"
 #include "learning/data/column_guesses.hpp"
 #include "learning/data/group_guess.hpp"
 

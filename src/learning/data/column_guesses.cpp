@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "learning/data/column_guesses.hpp"
 
-#include "stakemine/config/cell_text.hpp"
 #include "stakemine/learning/csv_proposal.hpp"
 
+#include "input/text/cell_text.hpp"
 #include "learning/data/csv_rows.hpp"
 
 #include <algorithm>

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/learning/csv_files_source.hpp"
+#include "learning/data/csv_files_source.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/free_memory.hpp"
 
 #include "core/normal_path.hpp"
+#include "core/platform/free_memory.hpp"
 #include "learning/data/column_doubts.hpp"
 #include "learning/data/csv_tables.hpp"
 #include "learning/data/file_differences.hpp"

@@ -2,11 +2,11 @@
 #include "stakemine/learning/csv_proposal.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/learning/csv_files_source.hpp"
 #include "stakemine/learning/test_rows.hpp"
 
 #include "learning/data/column_doubts.hpp"
 #include "learning/data/column_guesses.hpp"
+#include "learning/data/csv_files_source.hpp"
 #include "learning/data/csv_rows.hpp"
 #include "learning/data/group_guess.hpp"
 #include "learning/data/proposal_sample.hpp"

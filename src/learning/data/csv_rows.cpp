@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "learning/data/csv_rows.hpp"
 
-#include "stakemine/config/csv_parts.hpp"
 #include "stakemine/core/byte_source.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/input_notes.hpp"
 
-#include "config/table/commented_rows.hpp"
+#include "core/input_notes.hpp"
 #include "core/input_warnings.hpp"
 #include "core/out_of_memory.hpp"
+#include "input/table/commented_rows.hpp"
+#include "input/table/csv_parts.hpp"
 #include "learning/data/csv_problems.hpp"
 #include "learning/data/dates.hpp"
 

@@ -2,13 +2,13 @@
 /// Reads the records of a CSV file as rows of a data set, several parts of the file in parallel.
 #pragma once
 
-#include "stakemine/config/table_reader.hpp"
 #include "stakemine/core/blocks.hpp"
 #include "stakemine/core/matrix.hpp"
 #include "stakemine/learning/csv_source.hpp"
 #include "stakemine/learning/dataset.hpp"
 
-#include "learning/data/row_ledger.hpp"
+#include "input/table/row_ledger.hpp"
+#include "input/table/table_reader.hpp"
 #include "learning/data/text_classes.hpp"
 
 #include <cstddef>
@@ -46,7 +46,7 @@ struct CsvRows {
   std::vector<std::string> group_values;      ///< if there is a group column; empty for a missing value
   std::vector<LabelIndex> texts;              ///< [columns] the texts of each column of texts
   std::uint64_t total_line = 0;               ///< of the last row, if it is named like a total
-  RowLedger ledger;                           ///< of all rows, also of those that are left out
+  config::RowLedger ledger;                           ///< of all rows, also of those that are left out
 };
 
 struct CsvLoad;

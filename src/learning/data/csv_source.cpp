@@ -2,9 +2,9 @@
 #include "stakemine/learning/csv_source.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/free_memory.hpp"
-#include "stakemine/core/input_notes.hpp"
 
+#include "core/input_notes.hpp"
+#include "core/platform/free_memory.hpp"
 #include "learning/data/column_doubts.hpp"
 #include "learning/data/csv_tables.hpp"
 #include "learning/data/far_numbers.hpp"

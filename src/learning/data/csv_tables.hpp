@@ -2,12 +2,12 @@
 /// The steps that the sources "csv" and "csv_files" share.
 #pragma once
 
-#include "stakemine/learning/csv_files_source.hpp"
 #include "stakemine/learning/csv_source.hpp"
-#include "stakemine/learning/describe_preparation.hpp"
 
+#include "learning/data/csv_files_source.hpp"
 #include "learning/data/csv_rows.hpp"
 #include "learning/data/describe_field_format.hpp"
+#include "learning/data/describe_preparation.hpp"
 
 #include <functional>
 #include <map>

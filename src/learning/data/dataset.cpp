@@ -2,10 +2,10 @@
 #include "stakemine/learning/dataset.hpp"
 
 #include "stakemine/core/assert.hpp"
-#include "stakemine/core/branched_sum.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/tree_sum.hpp"
 
+#include "core/branched_sum.hpp"
+#include "core/tree_sum.hpp"
 #include "learning/data/permute.hpp"
 
 #include <algorithm>

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The dates of config/table/dates.hpp, with the enum that this module has published for their order.
+/// The dates of input/table/dates.hpp, with the enum that this module has published for their order.
 #pragma once
 
 #include "stakemine/learning/features.hpp"
 
-#include "config/table/dates.hpp"
+#include "input/table/dates.hpp"
 
 namespace stakemine::learning {
 

@@ -2,8 +2,9 @@
 /// The default of "standardize", which follows the other keys of the data.
 #pragma once
 
-#include "stakemine/learning/csv_files_source.hpp"
 #include "stakemine/learning/csv_source.hpp"
+
+#include "learning/data/csv_files_source.hpp"
 
 namespace stakemine::learning {
 

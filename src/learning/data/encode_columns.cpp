@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "learning/data/encode_columns.hpp"
 
-#include "stakemine/config/cell_text.hpp"
 #include "stakemine/core/assert.hpp"
-#include "stakemine/core/branched_sum.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/free_memory.hpp"
-#include "stakemine/core/input_notes.hpp"
 
+#include "core/branched_sum.hpp"
+#include "core/input_notes.hpp"
+#include "core/platform/free_memory.hpp"
+#include "input/text/cell_text.hpp"
 #include "learning/data/csv_rows.hpp"
 
 #include <algorithm>

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "learning/data/far_numbers.hpp"
 
-#include "stakemine/core/input_notes.hpp"
-
+#include "core/input_notes.hpp"
 #include "learning/data/column_doubts.hpp"
 
 #include <algorithm>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "learning/data/file_differences.hpp"
 
-#include "stakemine/core/input_notes.hpp"
-#include "stakemine/core/nearest_name.hpp"
+#include "core/input_notes.hpp"
+#include "core/nearest_name.hpp"
 
 #include <algorithm>
 #include <cmath>

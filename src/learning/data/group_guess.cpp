@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "learning/data/group_guess.hpp"
 
-#include "stakemine/config/table_reader.hpp"
-
+#include "input/table/table_reader.hpp"
 #include "learning/data/column_guesses.hpp"
 
 #include <algorithm>

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/learning/idx_source.hpp"
+#include "learning/data/idx_source.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/learning/describe_preparation.hpp"
 
-#include "learning/data/idx_file.hpp"
+#include "input/text/idx_file.hpp"
+#include "learning/data/describe_preparation.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -27,7 +27,7 @@ struct Part {
     if (labels.items() != images.items())
       throw UserError(fmt::format("{}: has {} labels for {} images", label_file.path, labels.items(), images.items()));
   }
-  IdxFile images, labels;
+  config::IdxFile images, labels;
 };
 
 void append(Part& part, const config::InputFile& label_file, std::size_t first, Dataset& data,
@@ -118,7 +118,7 @@ void IdxSource::read_rows(std::span<const std::uint32_t> source_rows, const Take
   auto wanted = source_rows.begin();
   std::uint32_t row = 0;
   const auto read_file = [&](const config::InputFile& file) {
-    IdxFile images{file.path};
+    config::IdxFile images{file.path};
     std::vector<double> features(images.numbers_per_item());
     for (std::size_t image = 0; image < images.items(); ++image, ++row) {
       if (wanted == source_rows.end() || *wanted != row) {
@@ -137,9 +137,9 @@ void IdxSource::read_rows(std::span<const std::uint32_t> source_rows, const Take
 
 MemoryEstimate IdxSource::do_memory_estimate(Storage) const {
   constexpr double kBytesPerRow = 32, kUsualClasses = 10;
-  const IdxFile images{options_.images.path};
+  const config::IdxFile images{options_.images.path};
   auto rows = static_cast<double>(images.items());
-  if (options_.test_images) rows += static_cast<double>(IdxFile{options_.test_images->path}.items());
+  if (options_.test_images) rows += static_cast<double>(config::IdxFile{options_.test_images->path}.items());
   const auto features = static_cast<double>(images.numbers_per_item());
   return {.bytes = rows * (8 * features + kBytesPerRow),
           .field = "images",

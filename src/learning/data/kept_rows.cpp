@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/learning/kept_rows.hpp"
+#include "learning/data/kept_rows.hpp"
 
 #include "stakemine/core/error.hpp"
 

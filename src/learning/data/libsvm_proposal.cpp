@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "learning/data/libsvm_proposal.hpp"
 
-#include "stakemine/config/csv.hpp"
-#include "stakemine/config/text_file.hpp"
-#include "stakemine/core/interruption.hpp"
+#include "stakemine/input/text_file.hpp"
 
-#include "config/table/file_kinds.hpp"
-#include "config/table/json_table.hpp"
+#include "core/interruption.hpp"
+#include "input/table/csv.hpp"
+#include "input/table/json_table.hpp"
+#include "input/text/file_kinds.hpp"
 #include "learning/data/libsvm_rows.hpp"
 #include "learning/data/proposal_trial.hpp"
 
@@ -21,7 +21,7 @@ namespace {
 // Finds the size of the file, its first index, and whether its labels are classes.
 void survey_libsvm_file(LibsvmProposal& proposal) {
   const config::TextFile text = config::open_text_file(proposal.data.path.path);
-  LineReader lines{*text.bytes, 0, text.whole_bytes};
+  config::LineReader lines{*text.bytes, 0, text.whole_bytes};
   LibsvmExtent extent;
   std::set<double> labels;
   for (std::string_view line; lines.next(line);) {

@@ -3,7 +3,8 @@
 #pragma once
 
 #include "stakemine/learning/csv_proposal.hpp"
-#include "stakemine/learning/libsvm_source.hpp"
+
+#include "learning/data/libsvm_source.hpp"
 
 #include <cstdint>
 #include <optional>

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "learning/data/libsvm_rows.hpp"
 
-#include "stakemine/config/cell_text.hpp"
-#include "stakemine/config/csv.hpp"
 #include "stakemine/core/error.hpp"
+
+#include "input/table/csv.hpp"
+#include "input/text/cell_text.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -95,14 +96,14 @@ std::string_view scan_line(std::string_view line, LibsvmExtent& extent) {
   return without_plus(label);
 }
 
-LibsvmExtent scan_lines(LineReader lines) {
+LibsvmExtent scan_lines(config::LineReader lines) {
   LibsvmExtent extent;
   for (std::string_view line; lines.next(line);) scan_line(line, extent);
   return extent;
 }
 
 template <class Sink>
-void LibsvmReader::read(LineReader lines, std::uint64_t number, Sink sink, LibsvmLabels& labels) const {
+void LibsvmReader::read(config::LineReader lines, std::uint64_t number, Sink sink, LibsvmLabels& labels) const {
   constexpr std::string_view kChanged = "changed while it was read";
   for (std::string_view line; lines.next(line); ++number) {
     Words words{line};
@@ -149,7 +150,7 @@ double LibsvmReader::number_in(std::string_view text, std::uint64_t line) const 
   return number;
 }
 
-template void LibsvmReader::read(LineReader, std::uint64_t, DenseSink, LibsvmLabels&) const;
-template void LibsvmReader::read(LineReader, std::uint64_t, SparseSink, LibsvmLabels&) const;
+template void LibsvmReader::read(config::LineReader, std::uint64_t, DenseSink, LibsvmLabels&) const;
+template void LibsvmReader::read(config::LineReader, std::uint64_t, SparseSink, LibsvmLabels&) const;
 
 }  // namespace stakemine::learning

@@ -4,9 +4,9 @@
 
 #include "stakemine/core/matrix.hpp"
 #include "stakemine/learning/dataset.hpp"
-#include "stakemine/learning/libsvm_source.hpp"
 
-#include "learning/data/line_blocks.hpp"
+#include "input/text/line_blocks.hpp"
+#include "learning/data/libsvm_source.hpp"
 #include "learning/data/text_classes.hpp"
 
 #include <cstddef>
@@ -27,7 +27,7 @@ struct LibsvmExtent {
 
 /// Adds a line to the extent. \return the label as written but without a leading "+"; empty if the line is not a row.
 std::string_view scan_line(std::string_view line, LibsvmExtent& extent);
-[[nodiscard]] LibsvmExtent scan_lines(LineReader lines);
+[[nodiscard]] LibsvmExtent scan_lines(config::LineReader lines);
 
 /// Stores rows in a dense matrix that is initially zero.
 class DenseSink {
@@ -94,7 +94,7 @@ class LibsvmReader {
   /// Reads lines into a sink, which must be full at the end. \param number of the first line, counted from 1. \throws
   /// UserError for the first faulty line.
   template <class Sink>
-  void read(LineReader lines, std::uint64_t number, Sink sink, LibsvmLabels& labels) const;
+  void read(config::LineReader lines, std::uint64_t number, Sink sink, LibsvmLabels& labels) const;
 
  private:
   [[noreturn]] void fail(std::uint64_t line, std::string_view what) const;
@@ -105,7 +105,7 @@ class LibsvmReader {
   std::size_t features_;
 };
 
-extern template void LibsvmReader::read(LineReader, std::uint64_t, DenseSink, LibsvmLabels&) const;
-extern template void LibsvmReader::read(LineReader, std::uint64_t, SparseSink, LibsvmLabels&) const;
+extern template void LibsvmReader::read(config::LineReader, std::uint64_t, DenseSink, LibsvmLabels&) const;
+extern template void LibsvmReader::read(config::LineReader, std::uint64_t, SparseSink, LibsvmLabels&) const;
 
 }  // namespace stakemine::learning

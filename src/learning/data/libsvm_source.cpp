@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/learning/libsvm_source.hpp"
+#include "learning/data/libsvm_source.hpp"
 
-#include "stakemine/config/text_file.hpp"
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/byte_source.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/free_memory.hpp"
-#include "stakemine/learning/describe_preparation.hpp"
+#include "stakemine/input/text_file.hpp"
 
 #include "core/out_of_memory.hpp"
+#include "core/platform/free_memory.hpp"
+#include "input/text/line_blocks.hpp"
+#include "learning/data/describe_preparation.hpp"
 #include "learning/data/libsvm_rows.hpp"
-#include "learning/data/line_blocks.hpp"
 #include "learning/data/text_classes.hpp"
 
 #include <filesystem>
@@ -118,7 +118,7 @@ DataSource::Raw LibsvmSource::do_load(const DataRequest& request) const {
     throw UserError(fmt::format("{}: is a device, whose data may never end; expected a file or a pipe", file));
   const double memory_bytes = request.memory_limit_bytes.value_or(usable_memory_bytes());
   const auto text = config::open_text_file(file, {.memory_bytes = memory_bytes, .pipes = ByteSource::Pipes::buffer});
-  const LineBlocks blocks{*text.bytes, request.block_bytes};
+  const config::LineBlocks blocks{*text.bytes, request.block_bytes};
   std::vector<LibsvmExtent> extents(blocks.count());
   run_blocks(request.runner, blocks.count(),
              [&](std::size_t block) { extents[block] = scan_lines(blocks.lines(block)); });
@@ -184,7 +184,7 @@ MemoryEstimate LibsvmSource::do_memory_estimate(Storage most) const {
   std::error_code failure;
   if (!std::filesystem::is_regular_file(options_.path.path, failure)) return {};
   const auto text = config::open_text_file(options_.path.path);
-  LineReader lines{*text.bytes, 0, text.whole_bytes};
+  config::LineReader lines{*text.bytes, 0, text.whole_bytes};
   LibsvmExtent extent;
   std::set<std::string, std::less<>> labels;
   for (std::string_view line; lines.next(line);) {

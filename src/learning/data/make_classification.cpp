@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/learning/make_classification.hpp"
+#include "learning/data/make_classification.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/interruption.hpp"
-#include "stakemine/learning/numpy_random.hpp"
 
+#include "core/interruption.hpp"
+#include "learning/data/numpy_random.hpp"
 #include "learning/data/permute.hpp"
 
 #include <algorithm>

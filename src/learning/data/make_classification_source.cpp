@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/learning/make_classification_source.hpp"
+#include "learning/data/make_classification_source.hpp"
 
-#include "stakemine/learning/describe_preparation.hpp"
+#include "learning/data/describe_preparation.hpp"
 
 #include <algorithm>
 #include <string>

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/learning/make_regression_source.hpp"
+#include "learning/data/make_regression_source.hpp"
 
-#include "stakemine/core/interruption.hpp"
-#include "stakemine/learning/describe_preparation.hpp"
-#include "stakemine/learning/numpy_random.hpp"
-
+#include "core/interruption.hpp"
+#include "learning/data/describe_preparation.hpp"
+#include "learning/data/numpy_random.hpp"
 #include "learning/data/permute.hpp"
 
 #include <limits>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/learning/numpy_random.hpp"
+#include "learning/data/numpy_random.hpp"
 
 #include <array>
 #include <bit>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "learning/data/permute.hpp"
 
-#include "stakemine/core/interruption.hpp"
+#include "core/interruption.hpp"
 
 namespace stakemine::learning {
 namespace {

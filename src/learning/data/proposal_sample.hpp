@@ -2,9 +2,9 @@
 /// Reads a sample of the rows in the way in which a run of a proposal would read them.
 #pragma once
 
-#include "stakemine/learning/csv_files_source.hpp"
 #include "stakemine/learning/csv_proposal.hpp"
 
+#include "learning/data/csv_files_source.hpp"
 #include "learning/data/csv_tables.hpp"
 
 namespace stakemine::learning {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "learning/data/proposal_trial.hpp"
 
-#include "stakemine/core/interruption.hpp"
-#include "stakemine/learning/linear_regression.hpp"
-#include "stakemine/learning/softmax_regression.hpp"
+#include "core/interruption.hpp"
+#include "learning/model/linear_regression.hpp"
+#include "learning/model/softmax_regression.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "learning/data/repeat_preparation.hpp"
 
-#include "stakemine/config/cell_text.hpp"
-#include "stakemine/core/input_notes.hpp"
-#include "stakemine/learning/model_start.hpp"
-
+#include "core/input_notes.hpp"
+#include "input/text/cell_text.hpp"
 #include "learning/data/encode_columns.hpp"
+#include "learning/model/model_start.hpp"
 
 #include <algorithm>
 #include <cmath>

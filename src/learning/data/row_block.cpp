@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/learning/row_block.hpp"
+#include "learning/data/row_block.hpp"
 
 #include <algorithm>
 #include <limits>

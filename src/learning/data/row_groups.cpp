@@ -2,8 +2,8 @@
 #include "learning/data/row_groups.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/input_notes.hpp"
 
+#include "core/input_notes.hpp"
 #include "learning/data/text_classes.hpp"
 
 #include <algorithm>

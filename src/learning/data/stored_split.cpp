@@ -3,7 +3,8 @@
 
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/digest.hpp"
-#include "stakemine/core/input_notes.hpp"
+
+#include "core/input_notes.hpp"
 
 #include <algorithm>
 #include <bit>

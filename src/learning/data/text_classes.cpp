@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "learning/data/text_classes.hpp"
 
-#include "stakemine/config/cell_text.hpp"
-#include "stakemine/config/csv.hpp"
+#include "input/table/csv.hpp"
+#include "input/text/cell_text.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -3,9 +3,10 @@
 
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/radix_sort.hpp"
 #include "stakemine/core/random.hpp"
-#include "stakemine/learning/numpy_random.hpp"
+
+#include "core/radix_sort.hpp"
+#include "learning/data/numpy_random.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -2,9 +2,9 @@
 /// Sums over rows, computed in blocks of rows.
 #pragma once
 
-#include "stakemine/core/tree_sum.hpp"
 #include "stakemine/learning/model.hpp"
 
+#include "core/tree_sum.hpp"
 #include "learning/model/sum_target.hpp"
 
 #include <algorithm>

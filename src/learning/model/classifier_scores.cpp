@@ -2,7 +2,8 @@
 #include "stakemine/learning/classifier_scores.hpp"
 
 #include "stakemine/core/assert.hpp"
-#include "stakemine/core/radix_sort.hpp"
+
+#include "core/radix_sort.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/learning/evaluate_rows.hpp"
+#include "learning/model/evaluate_rows.hpp"
 
 #include "stakemine/core/archive.hpp"
-#include "stakemine/core/branched_sum.hpp"
 
+#include "core/branched_sum.hpp"
 #include "learning/model/block_sum.hpp"
 
 #include <algorithm>

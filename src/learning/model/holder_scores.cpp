@@ -2,7 +2,8 @@
 #include "stakemine/learning/holder_scores.hpp"
 
 #include "stakemine/learning/classifier_scores.hpp"
-#include "stakemine/learning/row_block.hpp"
+
+#include "learning/data/row_block.hpp"
 
 #include <algorithm>
 

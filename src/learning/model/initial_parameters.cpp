@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/learning/initial_parameters.hpp"
 
-#include "stakemine/config/distributions.hpp"
-
+#include "config/distributions.hpp"
 #include "learning/model/describe_initial.hpp"
 
 #include <algorithm>

@@ -2,7 +2,7 @@
 /// The penalty of all models: l2/2 · ‖W‖², without the biases.
 #pragma once
 
-#include "stakemine/core/tree_sum.hpp"
+#include "core/tree_sum.hpp"
 
 #include <cstddef>
 #include <span>

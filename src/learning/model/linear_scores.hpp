@@ -12,8 +12,7 @@
 ///         adds the row's loss to loss_sum, and its other measures to the evaluation
 #pragma once
 
-#include "stakemine/core/interruption.hpp"
-
+#include "core/interruption.hpp"
 #include "learning/model/block_sum.hpp"
 #include "learning/model/dense_kernels.hpp"
 #include "learning/model/sparse_scores.hpp"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/learning/linear_svm.hpp"
+#include "learning/model/linear_svm.hpp"
 
 #include "stakemine/config/description.hpp"
 

@@ -3,12 +3,12 @@
 
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/learning/linear_regression.hpp"
-#include "stakemine/learning/linear_svm.hpp"
-#include "stakemine/learning/multilayer_perceptron.hpp"
-#include "stakemine/learning/softmax_regression.hpp"
 
 #include "config/member_calls.hpp"
+#include "learning/model/linear_regression.hpp"
+#include "learning/model/linear_svm.hpp"
+#include "learning/model/multilayer_perceptron.hpp"
+#include "learning/model/softmax_regression.hpp"
 
 #include <algorithm>
 

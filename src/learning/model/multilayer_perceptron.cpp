@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/learning/multilayer_perceptron.hpp"
+#include "learning/model/multilayer_perceptron.hpp"
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/core/interruption.hpp"
 
+#include "core/interruption.hpp"
 #include "learning/model/block_sum.hpp"
 #include "learning/model/dense_kernels.hpp"
 #include "learning/model/describe_initial.hpp"

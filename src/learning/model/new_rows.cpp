@@ -2,8 +2,8 @@
 #include "stakemine/learning/new_rows.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/free_memory.hpp"
 
+#include "core/platform/free_memory.hpp"
 #include "learning/data/csv_rows.hpp"
 #include "learning/data/encode_columns.hpp"
 
@@ -106,7 +106,7 @@ void take_texts(const CsvRows& rows, const KnownTexts& known, std::vector<RawCol
 
 // Tells which rows get no prediction. \param prepared as compute_features() gives them.
 void tell_rows_without_values(const std::string& file, const std::vector<Feature>& features, const Matrix& prepared) {
-  RowLedger ledger;
+  config::RowLedger ledger;
   for (std::size_t row = 0; row < prepared.rows; ++row) {
     ledger.count_row();
     const std::span<const double> numbers = prepared.row(row);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "learning/model/old_formats.hpp"
 
-#include "stakemine/config/cell_text.hpp"
-#include "stakemine/config/csv.hpp"
+#include "input/table/csv.hpp"
+#include "input/text/cell_text.hpp"
 
 #include <set>
 #include <utility>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/learning/score_curves.hpp"
+#include "learning/model/score_curves.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -3,8 +3,7 @@
 /// touch only the columns that a row has.
 #pragma once
 
-#include "stakemine/core/interruption.hpp"
-
+#include "core/interruption.hpp"
 #include "learning/model/block_sum.hpp"
 #include "learning/model/sparse_kernels.hpp"
 

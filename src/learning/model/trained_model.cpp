@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/learning/trained_model.hpp"
 
-#include "stakemine/config/cell_text.hpp"
 #include "stakemine/config/description.hpp"
 #include "stakemine/config/document.hpp"
-#include "stakemine/config/python_name.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/learning/model_start.hpp"
-#include "stakemine/learning/multilayer_perceptron.hpp"
 
+#include "config/python_name.hpp"
+#include "input/text/cell_text.hpp"
+#include "learning/model/model_start.hpp"
+#include "learning/model/multilayer_perceptron.hpp"
 #include "learning/model/old_formats.hpp"
 
 #include <algorithm>

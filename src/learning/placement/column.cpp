@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/input_notes.hpp"
-#include "stakemine/learning/miner_held_placements.hpp"
 
+#include "core/input_notes.hpp"
 #include "learning/data/column_doubts.hpp"
 #include "learning/data/text_classes.hpp"
+#include "learning/placement/miner_held_placements.hpp"
 
 #include <algorithm>
 #include <numeric>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/learning/coordinator_placement.hpp"
+#include "learning/placement/coordinator_placement.hpp"
 
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/error.hpp"

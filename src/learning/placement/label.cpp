@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/learning/miner_held_placements.hpp"
 
 #include "learning/data/class_rows.hpp"
+#include "learning/placement/miner_held_placements.hpp"
 
 #include <fmt/core.h>
 

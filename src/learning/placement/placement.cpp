@@ -4,10 +4,10 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/ids.hpp"
 #include "stakemine/core/random.hpp"
-#include "stakemine/learning/coordinator_placement.hpp"
-#include "stakemine/learning/miner_held_placements.hpp"
 
 #include "config/member_calls.hpp"
+#include "learning/placement/coordinator_placement.hpp"
+#include "learning/placement/miner_held_placements.hpp"
 
 #include <algorithm>
 #include <numeric>

@@ -2,8 +2,8 @@
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/random.hpp"
-#include "stakemine/learning/miner_held_placements.hpp"
 
+#include "learning/placement/miner_held_placements.hpp"
 #include "learning/placement/shares.hpp"
 
 #include <numeric>

@@ -3,7 +3,8 @@
 
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/learning/participation_rates.hpp"
+
+#include "learning/training/participation_rates.hpp"
 
 #include <algorithm>
 #include <array>

@@ -3,9 +3,9 @@
 
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/assert.hpp"
-#include "stakemine/learning/compressions.hpp"
 
 #include "config/member_calls.hpp"
+#include "learning/training/compressions.hpp"
 
 #include <algorithm>
 #include <cmath>

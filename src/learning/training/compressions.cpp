@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/learning/compressions.hpp"
+#include "learning/training/compressions.hpp"
 
 #include "stakemine/config/description.hpp"
 

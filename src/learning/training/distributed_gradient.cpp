@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/learning/distributed_gradient.hpp"
+#include "learning/training/distributed_gradient.hpp"
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/learning/clipping.hpp"
-#include "stakemine/learning/row_block.hpp"
 
+#include "learning/data/row_block.hpp"
+#include "learning/training/clipping.hpp"
 #include "learning/training/draw_rows.hpp"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/learning/federated_averaging.hpp"
+#include "learning/training/federated_averaging.hpp"
 
-#include "stakemine/learning/describe_local_descent.hpp"
+#include "learning/training/describe_local_descent.hpp"
 
 #include <array>
 #include <cmath>

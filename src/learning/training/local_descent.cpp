@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/learning/local_descent.hpp"
-
-#include "stakemine/core/interruption.hpp"
-#include "stakemine/learning/clipping.hpp"
-#include "stakemine/learning/describe_local_descent.hpp"
-#include "stakemine/learning/external_model.hpp"
-#include "stakemine/learning/row_block.hpp"
+#include "learning/training/local_descent.hpp"
 
 #include "config/spellings.hpp"
+#include "core/interruption.hpp"
+#include "learning/data/row_block.hpp"
+#include "learning/model/external_model.hpp"
+#include "learning/training/clipping.hpp"
+#include "learning/training/describe_local_descent.hpp"
 #include "learning/training/draw_rows.hpp"
 
 #include <algorithm>

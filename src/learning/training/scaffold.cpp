@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/learning/scaffold.hpp"
+#include "learning/training/scaffold.hpp"
 
-#include "stakemine/learning/describe_local_descent.hpp"
+#include "learning/training/describe_local_descent.hpp"
 
 #include <vector>
 

@@ -2,11 +2,11 @@
 #include "stakemine/learning/training.hpp"
 
 #include "stakemine/core/assert.hpp"
-#include "stakemine/learning/distributed_gradient.hpp"
-#include "stakemine/learning/federated_averaging.hpp"
-#include "stakemine/learning/scaffold.hpp"
 
 #include "config/member_calls.hpp"
+#include "learning/training/distributed_gradient.hpp"
+#include "learning/training/federated_averaging.hpp"
+#include "learning/training/scaffold.hpp"
 
 namespace stakemine::learning {
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/input_notes.hpp"
 #include "stakemine/network/outage.hpp"
 
+#include "core/input_notes.hpp"
 #include "network/outage/shifted_outages.hpp"
 #include "network/outage/trace_table.hpp"
 

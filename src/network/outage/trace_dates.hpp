@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Reads the dates of a trace in all spellings of config/table/dates.hpp.
+/// Reads the dates of a trace in all spellings of input/table/dates.hpp.
 #pragma once
 
-#include "stakemine/core/input_notes.hpp"
-
-#include "config/table/dates.hpp"
-#include "config/table/quantity_cells.hpp"
+#include "core/input_notes.hpp"
+#include "input/table/dates.hpp"
+#include "input/table/quantity_cells.hpp"
 #include "network/outage/trace_table.hpp"
 
 #include <array>

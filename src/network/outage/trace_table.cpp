@@ -2,17 +2,17 @@
 #include "network/outage/trace_table.hpp"
 
 #include "stakemine/core/ids.hpp"
-#include "stakemine/core/input_notes.hpp"
-#include "stakemine/core/nearest_name.hpp"
 
-#include "config/table/column_roles.hpp"
-#include "config/table/quantity_cells.hpp"
-#include "config/table/row_filter.hpp"
-#include "config/table/split_time.hpp"
+#include "core/input_notes.hpp"
+#include "core/nearest_name.hpp"
+#include "input/table/column_roles.hpp"
+#include "input/table/quantity_cells.hpp"
+#include "input/table/row_filter.hpp"
+#include "input/table/split_time.hpp"
+#include "input/table/trace_words.hpp"
 #include "network/outage/drawn_rows.hpp"
 #include "network/outage/trace_dates.hpp"
 #include "network/outage/trace_times.hpp"
-#include "network/outage/trace_words.hpp"
 
 #include <algorithm>
 #include <cctype>
@@ -35,7 +35,8 @@ std::optional<std::size_t> column_of_events(const config::TableReader& table) {
   const auto has_events = [&](std::size_t column) {
     std::size_t ups = 0, downs = 0;
     for (const auto& row : table.sample())
-      if (const std::optional<TraceWord> word = event_in_cell(row[column])) ++(word->is_up ? ups : downs);
+      if (const std::optional<config::TraceWord> word = config::event_in_cell(row[column]))
+        ++(word->is_up ? ups : downs);
     const std::size_t rows = table.sample().size();
     return rows > 0 && 2 * (ups + downs) >= rows && (ups + downs + 1 >= rows || (ups > 0 && downs > 0));
   };
@@ -59,8 +60,8 @@ std::optional<TraceColumns> columns_of_events(const config::TableReader& table, 
   };
   // A state begins at its "start_time", not at its "end_time".
   std::erase_if(others, [&](std::size_t column) {
-    const std::optional<TraceWord> word = event_in_name(table.header()[column]);
-    return word && word->is_up && word->kind == TraceWord::Kind::period;
+    const std::optional<config::TraceWord> word = config::event_in_name(table.header()[column]);
+    return word && word->is_up && word->kind == config::TraceWord::Kind::period;
   });
   // A date beside a time of day is a part of that time.
   std::erase_if(others, [&](std::size_t column) {
@@ -79,9 +80,10 @@ std::optional<TraceColumns> columns_of_events(const config::TableReader& table, 
   if (!time) time = others[0];
   if (!miner) miner = others[unnamed - 1];
   const auto stops_machine = [&](const auto& row) {
-    const std::optional<TraceWord> word = event_in_cell(row[event]);
-    return (word && !word->is_up && word->kind != TraceWord::Kind::period) ||
-           (config::name_key(row[event]).starts_with("stop") && std::ranges::none_of(table.header(), speaks_of_faults));
+    const std::optional<config::TraceWord> word = config::event_in_cell(row[event]);
+    return (word && !word->is_up && word->kind != config::TraceWord::Kind::period) ||
+           (config::name_key(row[event]).starts_with("stop") &&
+            std::ranges::none_of(table.header(), config::speaks_of_faults));
   };
   return TraceColumns{.miner = *miner,
                       .time = *time,
@@ -106,11 +108,11 @@ std::set<std::string_view> sampled_texts(const config::TableReader& table, std::
 std::optional<TraceColumns> columns_of_coded_events(const config::TableReader& table) {
   std::optional<std::size_t> event = config::column_for(table.header(), ColumnRole::event);
   for (std::size_t column = 0; column < table.header().size(); ++column)
-    if (event_of_code_one(table.header()[column])) event = column;
+    if (config::event_of_code_one(table.header()[column])) event = column;
   if (!event || sampled_texts(table, *event) != std::set<std::string_view>{"0", "1"}) return std::nullopt;
   const std::optional<TraceColumns> columns = columns_of_events(table, *event);
   // Beside "up", "down" is the other end of a period.
-  if (!columns || event_of_code_one(table.header()[columns->time])) return std::nullopt;
+  if (!columns || config::event_of_code_one(table.header()[columns->time])) return std::nullopt;
   return sampled_texts(table, columns->miner).size() < table.sample().size() ? columns : std::nullopt;
 }
 
@@ -130,7 +132,7 @@ std::optional<TraceColumns> as_sessions_or_outages(const config::TableReader& ta
         from && until && from != until)
       ++(from < until ? outages : sessions);
   if (sessions == 0) return columns;
-  if (outages > 0 || speaks_of_faults(table.header()[columns.time])) return std::nullopt;
+  if (outages > 0 || config::speaks_of_faults(table.header()[columns.time])) return std::nullopt;
   std::swap(columns.time, columns.up_at);
   columns.period = TraceColumns::Period::session;
   return columns;
@@ -140,17 +142,17 @@ std::optional<TraceColumns> as_sessions_or_outages(const config::TableReader& ta
 std::optional<TraceColumns> columns_of_periods(const config::TableReader& table, std::size_t miner) {
   std::optional<std::size_t> down = config::column_for(table.header(), ColumnRole::down_from), up, length;
   for (std::size_t column = 0; column < table.header().size(); ++column) {
-    const std::optional<TraceWord> word = event_in_name(table.header()[column]);
-    if (!word && !is_name_of_length(table.header()[column])) continue;
+    const std::optional<config::TraceWord> word = config::event_in_name(table.header()[column]);
+    if (!word && !config::is_name_of_length(table.header()[column])) continue;
     std::optional<std::size_t>& of_word = word && word->is_up ? up : down;
     if (std::optional<std::size_t>& found = word ? of_word : length; !found) found = column;
   }
   if (!down || (!up && !length) || has_coded_states(table)) return std::nullopt;
   TraceColumns columns{.miner = miner, .time = *down, .up_at = up.value_or(length.value_or(0))};
-  const std::optional<TraceWord> first = event_in_name(table.header()[*down]);
-  columns.is_named_plainly = first && first->kind == TraceWord::Kind::period;
+  const std::optional<config::TraceWord> first = config::event_in_name(table.header()[*down]);
+  columns.is_named_plainly = first && first->kind == config::TraceWord::Kind::period;
   if (!up) columns.period = TraceColumns::Period::start_and_length;
-  if (!up || !first || first->kind != TraceWord::Kind::state) return columns;
+  if (!up || !first || first->kind != config::TraceWord::Kind::state) return columns;
   return as_sessions_or_outages(table, columns);
 }
 
@@ -233,38 +235,38 @@ class EventCells {
   explicit EventCells(const TraceColumns& columns)
       : column_(columns.event.value_or(0)), start_is_up_(columns.start_is_up) {}
 
-  [[nodiscard]] TraceWord of(const config::TableReader& table) {
+  [[nodiscard]] config::TraceWord of(const config::TableReader& table) {
     const std::string_view text = table.text(column_);
     if (const auto known = known_.find(text); known != known_.end()) return known->second;
-    std::optional<TraceWord> word = text == "0" || text == "1" ? of_code(table) : event_in_cell(text);
+    std::optional<config::TraceWord> word = text == "0" || text == "1" ? of_code(table) : config::event_in_cell(text);
     if (!word)
       throw table.error(
           column_,
           fmt::format(R"("{}" is no event; expected add, up, join, remove, down, leave, fault_start or fault_end)",
                       config::shown_text(text)));
-    if (word->kind == TraceWord::Kind::period) {
+    if (word->kind == config::TraceWord::Kind::period) {
       if (!word->is_up)
         warn_of_input(
             table.path(),
             fmt::format(
                 R"(the event "{}" is taken to mean that the miner {}; if it means the opposite, call the events "up" and "down")",
                 config::shown_text(text), start_is_up_ ? "comes up" : "goes down"));
-      if (start_is_up_) word = TraceWord{.is_up = !word->is_up};
+      if (start_is_up_) word = config::TraceWord{.is_up = !word->is_up};
     }
     return known_.emplace(text, *word).first->second;
   }
 
  private:
   // Published traces disagree about the meaning of 1, so it is never guessed.
-  [[nodiscard]] TraceWord of_code(const config::TableReader& table) const {
-    if (const std::optional<TraceWord> event_of_one = event_of_code_one(table.header()[column_]))
+  [[nodiscard]] config::TraceWord of_code(const config::TableReader& table) const {
+    if (const std::optional<config::TraceWord> event_of_one = config::event_of_code_one(table.header()[column_]))
       return {.is_up = event_of_one->is_up == (table.text(column_) == "1")};
     throw table.error(column_, R"(0 and 1 may mean either event; call the column "up" if 1 means up, or else "down")");
   }
 
   std::size_t column_;
   bool start_is_up_;
-  std::map<std::string, TraceWord, std::less<>> known_;
+  std::map<std::string, config::TraceWord, std::less<>> known_;
 };
 
 std::vector<TraceRow> read_trace_rows(config::TableReader& table, const TraceColumns& columns, TraceTimes& times,
@@ -276,9 +278,9 @@ std::vector<TraceRow> read_trace_rows(config::TableReader& table, const TraceCol
     const std::vector<std::uint64_t> named = miners.of(table, columns.miner);
     TraceRow row{.line = table.line(), .time_s = times.start_s()};
     if (columns.event) {
-      const TraceWord word = events.of(table);
+      const config::TraceWord word = events.of(table);
       row.is_up = word.is_up;
-      row.is_paired = word.kind != TraceWord::Kind::state;
+      row.is_paired = word.kind != config::TraceWord::Kind::state;
     } else if (!table.text(columns.up_at).empty()) {
       row.up_at_s = times.end_s(row.time_s);
     }
@@ -403,7 +405,7 @@ std::optional<TraceColumns> find_trace_columns(const config::TableReader& table)
   // Beside periods, "crash" is a cause and "resolved" a status. Only both kinds together are states.
   const auto has = [&, events = *event](bool is_up) {
     return std::ranges::any_of(table.sample(), [&](const auto& row) {
-      const std::optional<TraceWord> word = event_in_cell(row[events]);
+      const std::optional<config::TraceWord> word = config::event_in_cell(row[events]);
       return word && word->is_up == is_up;
     });
   };

@@ -2,8 +2,9 @@
 /// Reads a table of outages, or of the events at which miners join and leave.
 #pragma once
 
-#include "stakemine/config/table_reader.hpp"
 #include "stakemine/network/outage.hpp"
+
+#include "input/table/table_reader.hpp"
 
 #include <cstddef>
 #include <cstdint>

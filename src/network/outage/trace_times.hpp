@@ -2,8 +2,8 @@
 /// Reads the times of a trace's current row: of its event, or of the start and the end of its period.
 #pragma once
 
-#include "config/table/quantity_cells.hpp"
-#include "config/table/split_time.hpp"
+#include "input/table/quantity_cells.hpp"
+#include "input/table/split_time.hpp"
 #include "network/outage/trace_dates.hpp"
 #include "network/outage/trace_table.hpp"
 

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "network/readers/link_attributes.hpp"
 
-#include "stakemine/config/cell_text.hpp"
-#include "stakemine/config/table_units.hpp"
-#include "stakemine/core/input_notes.hpp"
-#include "stakemine/core/nearest_name.hpp"
-
-#include "config/table/quantity_cells.hpp"
-#include "config/table/written_number.hpp"
+#include "core/input_notes.hpp"
+#include "core/nearest_name.hpp"
+#include "input/table/quantity_cells.hpp"
+#include "input/table/table_units.hpp"
+#include "input/table/written_number.hpp"
+#include "input/text/cell_text.hpp"
 
 #include <algorithm>
 #include <charconv>

@@ -2,11 +2,11 @@
 /// Reads bandwidths, latencies and lengths from the attributes of the links in a file.
 #pragma once
 
-#include "stakemine/config/units.hpp"
-#include "stakemine/network/topology_config.hpp"
+#include "stakemine/input/units.hpp"
 
-#include "config/graph/graph_file.hpp"
-#include "config/table/column_roles.hpp"
+#include "input/graph/graph_file.hpp"
+#include "input/table/column_roles.hpp"
+#include "network/topology_config.hpp"
 
 #include <optional>
 #include <string>

@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "network/readers/pair_table.hpp"
 
-#include "stakemine/config/table_reader.hpp"
-#include "stakemine/config/table_units.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/input_notes.hpp"
-#include "stakemine/core/nearest_name.hpp"
 
-#include "config/known_units.hpp"
-#include "config/table/column_roles.hpp"
-#include "config/table/commented_rows.hpp"
-#include "config/table/row_filter.hpp"
-#include "config/table/unanswered_pings.hpp"
 #include "core/did_you_mean.hpp"
-#include "network/readers/matrix_layout.hpp"
+#include "core/input_notes.hpp"
+#include "core/nearest_name.hpp"
+#include "input/table/column_roles.hpp"
+#include "input/table/commented_rows.hpp"
+#include "input/table/matrix_layout.hpp"
+#include "input/table/row_filter.hpp"
+#include "input/table/table_reader.hpp"
+#include "input/table/table_units.hpp"
+#include "input/table/unanswered_pings.hpp"
+#include "input/text/known_units.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -46,7 +46,7 @@ bool has_round_trips(const MatrixFile& file, config::Dimension dimension) {
 
 }  // namespace
 
-PairTable::PairTable(const MatrixFile& file, const config::FieldOptions& values)
+PairTable::PairTable(const MatrixFile& file, const config::CellRule& values)
     : path_(file.path.path),
       values_(values),
       is_round_trip_(has_round_trips(file, values.dimension)),
@@ -62,7 +62,7 @@ PairTable::PairTable(const MatrixFile& file, const config::FieldOptions& values)
   config::TableReader table{path_, {.text = request}};
   if (file.columns) {
     read_pairs(table, *file.columns, file.unit);
-  } else if (const auto other = corrected_matrix_format(table, format)) {
+  } else if (const auto other = config::corrected_matrix_format(table, format)) {
     note_input(path_, fmt::format(R"(it is read with "header_line": {}, because only that gives a square matrix)",
                                   other->header_line.value_or(0)));
     config::TableReader reopened{path_, {.text = {.format = *other}}};
@@ -76,7 +76,7 @@ PairTable::PairTable(const MatrixFile& file, const config::FieldOptions& values)
 }
 
 void PairTable::read_matrix(config::TableReader& table, const config::TableFormat& format, const std::string& unit) {
-  const MatrixLayout layout = matrix_layout(table, format);
+  const config::MatrixLayout layout = config::matrix_layout(table, format);
   std::vector<Name> destinations;
   for (const std::string& name : layout.destinations) destinations.push_back(add_name(name, &NameUse::is_destination));
   std::vector<config::QuantityCells> cells = cells_from(table, layout.first_value, values_.dimension, unit);

@@ -2,9 +2,9 @@
 /// The content of a MatrixFile.
 #pragma once
 
-#include "stakemine/network/region_matrix.hpp"
-
-#include "config/table/quantity_cells.hpp"
+#include "input/table/column_options.hpp"
+#include "input/table/quantity_cells.hpp"
+#include "network/readers/region_matrix.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -27,7 +27,7 @@ class PairTable {
   static constexpr std::size_t kMaxValues = std::size_t{1} << 24, kMaxNames = std::size_t{1} << 20;
 
   /// Reads the file. \param values their dimension and range. \throws UserError
-  PairTable(const MatrixFile& file, const config::FieldOptions& values);
+  PairTable(const MatrixFile& file, const config::CellRule& values);
 
   /// As RegionMatrix::rows_for().
   [[nodiscard]] RegionMatrix::Rows rows_for(std::span<const std::string> regions, double neutral) const;
@@ -98,7 +98,7 @@ class PairTable {
   [[nodiscard]] std::string advice_for_gap(const Region& from, const Region& to) const;
 
   std::string path_;
-  config::FieldOptions values_;
+  config::CellRule values_;
   bool is_round_trip_;
   bool fills_gaps_;
   bool has_failures_ = false;       // cells that are gaps only with MatrixFile::missing

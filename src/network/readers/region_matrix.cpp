@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/network/region_matrix.hpp"
+#include "network/readers/region_matrix.hpp"
 
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
 
-#include "config/table/quantity_cells.hpp"
+#include "input/table/quantity_cells.hpp"
 #include "network/readers/pair_table.hpp"
 
 #include <cmath>
@@ -79,7 +79,7 @@ void read_matrix_file(network::MatrixFile& file, const Value& value, const Field
     return;
   }
   try {
-    file.table = std::make_shared<const network::PairTable>(file, options);
+    file.table = std::make_shared<const network::PairTable>(file, CellRule{options.dimension, options.range});
   } catch (const UserError& error) {
     reader.error(value, error.lines().front());
   }

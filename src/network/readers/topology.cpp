@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "network/readers/topology.hpp"
 
-#include "stakemine/config/cell_text.hpp"
-#include "stakemine/core/input_notes.hpp"
-
-#include "config/table/column_roles.hpp"
-#include "config/table/quantity_cells.hpp"
+#include "core/input_notes.hpp"
+#include "input/table/column_roles.hpp"
+#include "input/table/quantity_cells.hpp"
+#include "input/text/cell_text.hpp"
 #include "network/readers/link_attributes.hpp"
 
 #include <algorithm>

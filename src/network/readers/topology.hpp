@@ -2,7 +2,7 @@
 /// The nodes and links of a topology file, with their latencies and bandwidths.
 #pragma once
 
-#include "stakemine/network/graph.hpp"
+#include "network/graph.hpp"
 
 #include <memory>
 #include <optional>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/network/region_hops.hpp"
+#include "network/rings/region_hops.hpp"
 
 #include "network/fluid_units.hpp"
 

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/network/ring.hpp"
+#include "network/rings/ring.hpp"
 
-#include "stakemine/core/interruption.hpp"
-#include "stakemine/network/tcp.hpp"
-
+#include "core/interruption.hpp"
 #include "network/rings/piece_hop.hpp"
 #include "network/rings/ring_paths.hpp"
+#include "network/tcp.hpp"
 
 #include <algorithm>
 #include <numeric>

@@ -2,7 +2,8 @@
 #include "network/rings/ring_paths.hpp"
 
 #include "stakemine/core/assert.hpp"
-#include "stakemine/core/interruption.hpp"
+
+#include "core/interruption.hpp"
 
 #include <algorithm>
 #include <limits>

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "network/sharing/flow_batch.hpp"
 
-#include "stakemine/core/interruption.hpp"
-#include "stakemine/core/radix_sort.hpp"
-
 #include "core/index_blocks.hpp"
+#include "core/interruption.hpp"
+#include "core/radix_sort.hpp"
 #include "network/sharing/shared_routes.hpp"
 
 #include <algorithm>

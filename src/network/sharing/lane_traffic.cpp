@@ -2,8 +2,8 @@
 #include "network/sharing/lane_traffic.hpp"
 
 #include "stakemine/core/assert.hpp"
-#include "stakemine/core/interruption.hpp"
 
+#include "core/interruption.hpp"
 #include "network/link_clock.hpp"
 #include "network/monotone_queue.hpp"
 

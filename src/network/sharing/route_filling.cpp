@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "network/sharing/route_filling.hpp"
 
-#include "stakemine/core/interruption.hpp"
-
+#include "core/interruption.hpp"
 #include "network/double_double.hpp"
 #include "network/sharing/indexed_heap.hpp"
 

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "network/sharing/shared_routes.hpp"
 
-#include "stakemine/core/interruption.hpp"
-
+#include "core/interruption.hpp"
 #include "network/sharing/link_tree.hpp"
 #include "network/sharing/route_filling.hpp"
 

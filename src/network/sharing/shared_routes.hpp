@@ -2,9 +2,9 @@
 /// Finds the links that several streams use, and the different routes over them.
 #pragma once
 
-#include "stakemine/network/fluid_system.hpp"
 #include "stakemine/network/network.hpp"
 
+#include "network/fluid_system.hpp"
 #include "network/sharing/shared_links.hpp"
 
 #include <cstdint>

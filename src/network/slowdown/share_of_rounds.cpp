@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/description.hpp"
-#include "stakemine/network/slowdowns.hpp"
+
+#include "network/slowdowns.hpp"
 
 namespace stakemine::network {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/network/tree.hpp"
+#include "network/tree/tree.hpp"
 
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/assert.hpp"

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "network/tree/tree_hops.hpp"
 
-#include "stakemine/core/interruption.hpp"
-#include "stakemine/network/star.hpp"
-
+#include "core/interruption.hpp"
 #include "core/tie_rank.hpp"
 #include "network/carried_bytes.hpp"
 #include "network/fluid_units.hpp"
@@ -11,6 +9,7 @@
 #include "network/message_queue.hpp"
 #include "network/sharing/flow_batch.hpp"
 #include "network/sharing/shared_routes.hpp"
+#include "network/star.hpp"
 #include "network/tcp_network.hpp"
 
 #include <algorithm>

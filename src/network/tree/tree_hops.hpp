@@ -11,10 +11,9 @@
 /// the hub acts between the coordinator and its direct children.
 #pragma once
 
-#include "stakemine/network/fluid_system.hpp"
-#include "stakemine/network/tree_network.hpp"
-
+#include "network/fluid_system.hpp"
 #include "network/tree/last_batch.hpp"
+#include "network/tree/tree_network.hpp"
 
 #include <cstdint>
 #include <memory>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/network/tree_network.hpp"
+#include "network/tree/tree_network.hpp"
 
 #include "stakemine/core/assert.hpp"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "network/tree/tree_relay.hpp"
 
-#include "stakemine/core/interruption.hpp"
+#include "core/interruption.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "network/tree/tree_state.hpp"
 
-#include "stakemine/core/interruption.hpp"
-
+#include "core/interruption.hpp"
 #include "network/carried_bytes.hpp"
 #include "network/tcp_network.hpp"
 #include "network/tree/tree_relay.hpp"

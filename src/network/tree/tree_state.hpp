@@ -3,11 +3,11 @@
 #pragma once
 
 #include "stakemine/network/availability.hpp"
-#include "stakemine/network/tree_network.hpp"
 
 #include "network/message_queue.hpp"
 #include "network/tree/tree_forwarding.hpp"
 #include "network/tree/tree_hops.hpp"
+#include "network/tree/tree_network.hpp"
 #include "network/tree/tree_path.hpp"
 
 namespace stakemine::network {

@@ -2,8 +2,8 @@
 #include "protocol/asynchronous/asynchronous_stages.hpp"
 
 #include "stakemine/core/assert.hpp"
-#include "stakemine/protocol/messages.hpp"
 
+#include "protocol/messages.hpp"
 #include "protocol/transport/request_conversation.hpp"
 #include "protocol/transport/stage_driver.hpp"
 

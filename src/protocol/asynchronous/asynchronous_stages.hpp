@@ -11,10 +11,9 @@
 /// in which they reach the validators.
 #pragma once
 
-#include "stakemine/protocol/round_stage.hpp"
-#include "stakemine/protocol/round_state.hpp"
-
 #include "protocol/asynchronous/rating_traffic.hpp"
+#include "protocol/round_stage.hpp"
+#include "protocol/round_state.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <cstdint>

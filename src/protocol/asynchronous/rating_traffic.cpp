@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/asynchronous/rating_traffic.hpp"
 
-#include "stakemine/protocol/link_delay.hpp"
-#include "stakemine/protocol/messages.hpp"
-
+#include "protocol/link_delay.hpp"
+#include "protocol/messages.hpp"
 #include "protocol/shared_metrics.hpp"
 
 #include <algorithm>

@@ -4,9 +4,8 @@
 /// slow the others down. Shortfalls::late_ratings counts where that judgement was wrong.
 #pragma once
 
-#include "stakemine/protocol/round_stage.hpp"
-#include "stakemine/protocol/round_state.hpp"
-
+#include "protocol/round_stage.hpp"
+#include "protocol/round_state.hpp"
 #include "protocol/run_parts.hpp"
 #include "protocol/transport/post.hpp"
 

@@ -4,7 +4,8 @@
 
 #include "stakemine/core/random.hpp"
 #include "stakemine/engine/message.hpp"
-#include "stakemine/protocol/protocol_run.hpp"
+
+#include "protocol/protocol_run.hpp"
 
 #include <algorithm>
 #include <deque>

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/books/ended_assignment.hpp"
 
-#include "stakemine/protocol/link_delay.hpp"
-
 #include "protocol/dispatch/shard_lengths.hpp"
+#include "protocol/link_delay.hpp"
 
 namespace stakemine::protocol {
 

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/books/node_faults.hpp"
 
-#include "stakemine/network/tree_network.hpp"
-
+#include "network/tree/tree_network.hpp"
 #include "protocol/transport/queue_times.hpp"
 
 #include <algorithm>

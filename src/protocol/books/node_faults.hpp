@@ -4,7 +4,8 @@
 
 #include "stakemine/network/availability.hpp"
 #include "stakemine/protocol/round_record.hpp"
-#include "stakemine/protocol/round_stage.hpp"
+
+#include "protocol/round_stage.hpp"
 
 #include <optional>
 

@@ -3,8 +3,7 @@
 /// judged at the end of an epoch, and are dated to the first miss in that epoch.
 #pragma once
 
-#include "stakemine/protocol/round_state.hpp"
-
+#include "protocol/round_state.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <cstdint>

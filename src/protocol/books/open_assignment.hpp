@@ -3,12 +3,12 @@
 #pragma once
 
 #include "stakemine/core/archive.hpp"
-#include "stakemine/protocol/messages.hpp"
-#include "stakemine/protocol/round_stage.hpp"
 #include "stakemine/protocol/work_plan.hpp"
 
 #include "protocol/books/node_faults.hpp"
 #include "protocol/books/work_book.hpp"
+#include "protocol/messages.hpp"
+#include "protocol/round_stage.hpp"
 
 #include <cstddef>
 #include <vector>

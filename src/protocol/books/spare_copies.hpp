@@ -2,8 +2,7 @@
 /// Only one copy of replicated shards enters the aggregate. The miners of the other copies remain accountable for them.
 #pragma once
 
-#include "stakemine/protocol/round_state.hpp"
-
+#include "protocol/round_state.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <cstddef>

@@ -2,8 +2,8 @@
 #include "protocol/books/work_book.hpp"
 
 #include "stakemine/core/assert.hpp"
-#include "stakemine/core/tree_sum.hpp"
 
+#include "core/tree_sum.hpp"
 #include "protocol/books/lane_log.hpp"
 
 #include <algorithm>

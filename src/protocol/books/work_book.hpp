@@ -3,13 +3,12 @@
 /// history are all derived from its entries. It stores single records only for a history, a trace or a policy.
 #pragma once
 
-#include "stakemine/protocol/round_state.hpp"
-#include "stakemine/protocol/run_outcome.hpp"
-
 #include "protocol/books/downtime.hpp"
 #include "protocol/books/lost_work_tally.hpp"
 #include "protocol/books/paid_lengths.hpp"
 #include "protocol/books/useful_tally.hpp"
+#include "protocol/round_state.hpp"
+#include "protocol/run_outcome.hpp"
 
 #include <functional>
 #include <map>

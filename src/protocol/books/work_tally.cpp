@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/books/work_tally.hpp"
 
-#include "stakemine/core/tree_sum.hpp"
-#include "stakemine/protocol/assigner.hpp"
-
+#include "core/tree_sum.hpp"
+#include "protocol/assigner.hpp"
 #include "protocol/books/held_results.hpp"
 
 #include <algorithm>

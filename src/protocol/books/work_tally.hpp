@@ -3,11 +3,11 @@
 #pragma once
 
 #include "stakemine/core/archive.hpp"
-#include "stakemine/protocol/round_state.hpp"
-#include "stakemine/protocol/run_outcome.hpp"
 
 #include "protocol/books/work_book.hpp"
 #include "protocol/miner.hpp"
+#include "protocol/round_state.hpp"
+#include "protocol/run_outcome.hpp"
 
 #include <cstddef>
 #include <cstdint>

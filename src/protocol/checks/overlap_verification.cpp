@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/protocol/overlap_verification.hpp"
+#include "protocol/checks/overlap_verification.hpp"
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/core/interruption.hpp"
+
+#include "core/interruption.hpp"
 
 #include <algorithm>
 

@@ -7,10 +7,9 @@
 /// counts by the share of the miner's checked shards that were outvoted. A threshold would make slight cheating free.
 #pragma once
 
-#include "stakemine/protocol/round_state.hpp"
-
 #include "protocol/checks/dispatched_copies.hpp"
 #include "protocol/checks/recomputation.hpp"
+#include "protocol/round_state.hpp"
 
 #include <span>
 #include <vector>

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/dispatch/extra_work.hpp"
 
-#include "stakemine/protocol/messages.hpp"
-
 #include "protocol/append_update.hpp"
 #include "protocol/checks/copy_dealer.hpp"
+#include "protocol/messages.hpp"
 #include "protocol/run_parts.hpp"
 #include "stake/weighting/capped_share.hpp"
 

@@ -4,7 +4,8 @@
 #pragma once
 
 #include "stakemine/protocol/protocol_config.hpp"
-#include "stakemine/protocol/round_state.hpp"
+
+#include "protocol/round_state.hpp"
 
 #include <cstdint>
 #include <span>

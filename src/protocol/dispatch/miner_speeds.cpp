@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/dispatch/miner_speeds.hpp"
 
-#include "stakemine/network/tree_network.hpp"
 #include "stakemine/stake/weighting.hpp"
 
+#include "network/tree/tree_network.hpp"
 #include "protocol/dispatch/shard_lengths.hpp"
 
 #include <algorithm>

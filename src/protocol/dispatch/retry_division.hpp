@@ -6,10 +6,9 @@
 /// allows. The round waits for all retries, even if the config sets a quorum.
 #pragma once
 
-#include "stakemine/protocol/redundancy.hpp"
-#include "stakemine/protocol/round_state.hpp"
-
 #include "protocol/dispatch/retry_times.hpp"
+#include "protocol/redundancy.hpp"
+#include "protocol/round_state.hpp"
 
 #include <cstddef>
 #include <cstdint>

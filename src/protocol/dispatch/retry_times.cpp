@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/dispatch/retry_times.hpp"
 
-#include "stakemine/network/tree_network.hpp"
-#include "stakemine/protocol/link_delay.hpp"
-
 #include "core/byte_count.hpp"
+#include "network/tree/tree_network.hpp"
 #include "protocol/books/held_results.hpp"
 #include "protocol/dispatch/shard_lengths.hpp"
+#include "protocol/link_delay.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <algorithm>

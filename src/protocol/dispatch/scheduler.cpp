@@ -2,11 +2,11 @@
 #include "protocol/dispatch/scheduler.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/tree_sum.hpp"
 #include "stakemine/protocol/reputations.hpp"
 #include "stakemine/stake/weighting.hpp"
 
 #include "config/member_calls.hpp"
+#include "core/tree_sum.hpp"
 #include "protocol/dispatch/queue_properties.hpp"
 
 #include <algorithm>

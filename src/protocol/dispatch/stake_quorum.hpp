@@ -8,7 +8,8 @@
 #pragma once
 
 #include "stakemine/engine/scatter_gather.hpp"
-#include "stakemine/protocol/messages.hpp"
+
+#include "protocol/messages.hpp"
 
 #include <cstdint>
 #include <span>

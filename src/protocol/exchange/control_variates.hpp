@@ -3,10 +3,10 @@
 /// sent, so a difference would stay for ever, and move the point at which the training settles.
 #pragma once
 
-#include "stakemine/core/tree_sum.hpp"
 #include "stakemine/protocol/model_workload.hpp"
-#include "stakemine/protocol/round_state.hpp"
 
+#include "core/tree_sum.hpp"
+#include "protocol/round_state.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <algorithm>

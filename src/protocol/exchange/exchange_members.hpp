@@ -2,7 +2,7 @@
 /// Says who receives the result of an exchange among miners.
 #pragma once
 
-#include "stakemine/protocol/round_state.hpp"
+#include "protocol/round_state.hpp"
 
 #include <algorithm>
 #include <vector>

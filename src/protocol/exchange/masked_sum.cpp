@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/exchange/masked_sum.hpp"
 
-#include "stakemine/core/tree_sum.hpp"
-#include "stakemine/privacy/fixed_point.hpp"
 #include "stakemine/privacy/secure_sum.hpp"
+
+#include "core/tree_sum.hpp"
+#include "privacy/fixed_point.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -25,8 +25,9 @@
 #pragma once
 
 #include "stakemine/core/archive.hpp"
-#include "stakemine/privacy/privacy_account.hpp"
 #include "stakemine/protocol/workload.hpp"
+
+#include "privacy/privacy_account.hpp"
 
 #include <cstdint>
 #include <span>

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/exchange/ring_attempts.hpp"
 
-#include "stakemine/core/interruption.hpp"
-#include "stakemine/network/region_hops.hpp"
-#include "stakemine/network/ring.hpp"
-
+#include "core/interruption.hpp"
 #include "network/carried_bytes.hpp"
 #include "network/fluid_units.hpp"
 #include "network/rings/piece_hop.hpp"
+#include "network/rings/region_hops.hpp"
+#include "network/rings/ring.hpp"
 
 #include <algorithm>
 #include <functional>

@@ -2,9 +2,10 @@
 /// Says what the miners of a ring must send each other, so that they can apply the aggregation rule.
 #pragma once
 
-#include "stakemine/aggregation/location_rules.hpp"
-#include "stakemine/aggregation/rules.hpp"
 #include "stakemine/protocol/exchange_config.hpp"
+
+#include "aggregation/rule/location_rules.hpp"
+#include "aggregation/rule/rules.hpp"
 
 namespace stakemine::protocol {
 

@@ -2,10 +2,10 @@
 #include "protocol/exchange/tree_rule.hpp"
 
 #include "stakemine/core/assert.hpp"
-#include "stakemine/core/interruption.hpp"
-#include "stakemine/core/tree_sum.hpp"
-#include "stakemine/network/tree_network.hpp"
 
+#include "core/interruption.hpp"
+#include "core/tree_sum.hpp"
+#include "network/tree/tree_network.hpp"
 #include "protocol/grouped_updates.hpp"
 
 #include <algorithm>

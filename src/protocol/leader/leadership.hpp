@@ -6,10 +6,10 @@
 #include "stakemine/aggregation/aggregator.hpp"
 #include "stakemine/consensus/consensus_rule.hpp"
 #include "stakemine/core/time.hpp"
-#include "stakemine/protocol/run_outcome.hpp"
 #include "stakemine/protocol/work_plan.hpp"
 
 #include "protocol/books/downtime.hpp"
+#include "protocol/run_outcome.hpp"
 
 #include <algorithm>
 #include <cstdint>

@@ -3,9 +3,8 @@
 /// sends and receives nothing, and the nodes stop their work when they give it up, one timeout later.
 #pragma once
 
-#include "stakemine/protocol/round_state.hpp"
-
 #include "protocol/leader/leadership.hpp"
+#include "protocol/round_state.hpp"
 
 #include <memory>
 #include <utility>

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/leader/validator_transfer.hpp"
 
-#include "stakemine/protocol/link_delay.hpp"
-#include "stakemine/protocol/messages.hpp"
-
 #include "network/carried_bytes.hpp"
+#include "protocol/link_delay.hpp"
+#include "protocol/messages.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/live/live_errand.hpp"
 
-#include "stakemine/core/interruption.hpp"
-#include "stakemine/core/now_ns.hpp"
 #include "stakemine/protocol/model_workload.hpp"
 
+#include "core/interruption.hpp"
+#include "core/platform/now_ns.hpp"
 #include "protocol/as_model_workload.hpp"
 
 namespace stakemine::protocol {

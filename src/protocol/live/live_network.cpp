@@ -2,9 +2,9 @@
 #include "protocol/live/live_network.hpp"
 
 #include "stakemine/core/digest.hpp"
-#include "stakemine/core/now_ns.hpp"
-#include "stakemine/protocol/link_delay.hpp"
 
+#include "core/platform/now_ns.hpp"
+#include "protocol/link_delay.hpp"
 #include "protocol/live/real_time.hpp"
 #include "protocol/transport/queue_times.hpp"
 

@@ -3,10 +3,10 @@
 #pragma once
 
 #include "stakemine/engine/actor.hpp"
-#include "stakemine/protocol/messages.hpp"
 
 #include "protocol/live/live_errand.hpp"
 #include "protocol/live/recording.hpp"
+#include "protocol/messages.hpp"
 
 namespace stakemine::protocol {
 

@@ -20,10 +20,10 @@
 #pragma once
 
 #include "stakemine/engine/program.hpp"
-#include "stakemine/protocol/round_state.hpp"
 
 #include "protocol/live/live_nodes.hpp"
 #include "protocol/live/live_post.hpp"
+#include "protocol/round_state.hpp"
 #include "protocol/run_parts.hpp"
 
 namespace stakemine::protocol {

@@ -3,7 +3,8 @@
 #pragma once
 
 #include "stakemine/core/blocks.hpp"
-#include "stakemine/protocol/faulty_transport.hpp"
+
+#include "protocol/faulty_transport.hpp"
 
 #include <stop_token>
 

@@ -2,8 +2,9 @@
 /// What the coordinator's thread has to do at which time, in the seconds of the config.
 #pragma once
 
-#include "stakemine/core/interruption.hpp"
 #include "stakemine/engine/actor.hpp"
+
+#include "core/interruption.hpp"
 
 #include <algorithm>
 #include <functional>

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/stages/aggregate_updates.hpp"
 
-#include "stakemine/core/tree_sum.hpp"
-#include "stakemine/protocol/run_outcome.hpp"
-
+#include "core/tree_sum.hpp"
+#include "protocol/run_outcome.hpp"
 #include "protocol/shared_metrics.hpp"
 #include "protocol/stopwatch.hpp"
 

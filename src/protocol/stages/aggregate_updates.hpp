@@ -2,9 +2,8 @@
 /// Aggregates the round's updates by the aggregation rule, and measures how much influence attackers had.
 #pragma once
 
-#include "stakemine/protocol/round_stage.hpp"
-#include "stakemine/protocol/run_outcome.hpp"
-
+#include "protocol/round_stage.hpp"
+#include "protocol/run_outcome.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <vector>

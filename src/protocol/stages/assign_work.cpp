@@ -2,9 +2,9 @@
 #include "protocol/stages/assign_work.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/protocol/redundancy.hpp"
-#include "stakemine/protocol/run_outcome.hpp"
 
+#include "protocol/redundancy.hpp"
+#include "protocol/run_outcome.hpp"
 #include "protocol/shared_metrics.hpp"
 
 #include <algorithm>

@@ -2,11 +2,10 @@
 /// Decides which miners take part in the round and which shards each of them gets.
 #pragma once
 
-#include "stakemine/protocol/round_stage.hpp"
-
-#include "protocol/intermittent_attackers.hpp"
-#include "protocol/run_parts.hpp"
 #include "protocol/books/load_imbalance.hpp"
+#include "protocol/intermittent_attackers.hpp"
+#include "protocol/round_stage.hpp"
+#include "protocol/run_parts.hpp"
 
 #include <cstdint>
 #include <optional>

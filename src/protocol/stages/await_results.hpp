@@ -3,10 +3,9 @@
 /// this round.
 #pragma once
 
-#include "stakemine/protocol/round_stage.hpp"
-#include "stakemine/protocol/round_state.hpp"
-
 #include "protocol/exchange/exchange_members.hpp"
+#include "protocol/round_stage.hpp"
+#include "protocol/round_state.hpp"
 #include "protocol/run_parts.hpp"
 
 namespace stakemine::protocol {

@@ -3,8 +3,7 @@
 /// they had seen all honest ones before they sent their own. Of several copies of the same shards, the first is kept.
 #pragma once
 
-#include "stakemine/protocol/round_stage.hpp"
-
+#include "protocol/round_stage.hpp"
 #include "protocol/run_parts.hpp"
 
 namespace stakemine::protocol {

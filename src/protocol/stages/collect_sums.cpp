@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/stages/collect_sums.hpp"
 
-#include "stakemine/network/tree_network.hpp"
-
+#include "network/tree/tree_network.hpp"
 #include "protocol/exchange/exchange_members.hpp"
 #include "protocol/shared_metrics.hpp"
 

@@ -3,9 +3,9 @@
 
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/digest.hpp"
-#include "stakemine/protocol/messages.hpp"
-#include "stakemine/protocol/round_state.hpp"
 
+#include "protocol/messages.hpp"
+#include "protocol/round_state.hpp"
 #include "protocol/shared_metrics.hpp"
 
 #include <algorithm>

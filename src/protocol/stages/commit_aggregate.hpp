@@ -6,13 +6,13 @@
 #pragma once
 
 #include "stakemine/consensus/consensus_rule.hpp"
-#include "stakemine/consensus/proposer_rotation.hpp"
-#include "stakemine/consensus/quorum.hpp"
-#include "stakemine/consensus/safety.hpp"
-#include "stakemine/consensus/voter.hpp"
-#include "stakemine/protocol/round_stage.hpp"
-#include "stakemine/protocol/run_outcome.hpp"
 
+#include "consensus/proposer_rotation.hpp"
+#include "consensus/quorum.hpp"
+#include "consensus/safety.hpp"
+#include "consensus/voter.hpp"
+#include "protocol/round_stage.hpp"
+#include "protocol/run_outcome.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <array>

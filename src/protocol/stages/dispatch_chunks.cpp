@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/stages/dispatch_chunks.hpp"
 
-#include "stakemine/core/radix_sort.hpp"
-#include "stakemine/protocol/round_state.hpp"
-
+#include "core/radix_sort.hpp"
 #include "core/tie_rank.hpp"
 #include "protocol/dispatch/queue_properties.hpp"
+#include "protocol/round_state.hpp"
 
 #include <algorithm>
 #include <functional>

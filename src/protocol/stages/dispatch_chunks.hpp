@@ -5,11 +5,10 @@
 /// With allocation by reputation, a miner that has failed a check may not steal, unless no other miner is left.
 #pragma once
 
-#include "stakemine/protocol/round_stage.hpp"
-#include "stakemine/protocol/run_outcome.hpp"
-
 #include "protocol/dispatch/chunk_queues.hpp"
 #include "protocol/dispatch/dispatcher.hpp"
+#include "protocol/round_stage.hpp"
+#include "protocol/run_outcome.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <optional>

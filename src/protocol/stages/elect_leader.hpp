@@ -7,8 +7,7 @@
 /// the round ends without work.
 #pragma once
 
-#include "stakemine/consensus/proposer_rotation.hpp"
-
+#include "consensus/proposer_rotation.hpp"
 #include "protocol/leader/validator_transfer.hpp"
 
 #include <cstdint>

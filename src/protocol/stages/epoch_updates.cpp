@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/stages/epoch_updates.hpp"
 
-#include "stakemine/incentive/gradient_similarity.hpp"
+#include "incentive/value/gradient_similarity.hpp"
 
 #include <algorithm>
 #include <cmath>

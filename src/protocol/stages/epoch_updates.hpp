@@ -3,8 +3,8 @@
 #pragma once
 
 #include "stakemine/core/archive.hpp"
-#include "stakemine/protocol/round_state.hpp"
 
+#include "protocol/round_state.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <memory>

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/stages/evaluate_model.hpp"
 
-#include "stakemine/protocol/round_state.hpp"
-
 #include "protocol/exchange/control_variates.hpp"
+#include "protocol/round_state.hpp"
 
 #include <algorithm>
 #include <vector>

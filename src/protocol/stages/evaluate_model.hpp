@@ -4,9 +4,9 @@
 #pragma once
 
 #include "stakemine/protocol/model_workload.hpp"
-#include "stakemine/protocol/round_stage.hpp"
 
 #include "protocol/as_model_workload.hpp"
+#include "protocol/round_stage.hpp"
 #include "protocol/run_parts.hpp"
 
 namespace stakemine::protocol {

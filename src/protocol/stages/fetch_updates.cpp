@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/stages/fetch_updates.hpp"
 
-#include "stakemine/protocol/messages.hpp"
-
 #include "aggregation/pre/best_rated.hpp"
 #include "core/tie_rank.hpp"
 #include "protocol/exchange/exchange_members.hpp"
+#include "protocol/messages.hpp"
 
 #include <algorithm>
 

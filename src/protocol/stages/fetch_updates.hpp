@@ -3,9 +3,8 @@
 /// aggregation begins with the step "best_rated", they fetch only the updates that it will keep.
 #pragma once
 
-#include "stakemine/protocol/round_stage.hpp"
-#include "stakemine/protocol/round_state.hpp"
-
+#include "protocol/round_stage.hpp"
+#include "protocol/round_state.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <cstdint>

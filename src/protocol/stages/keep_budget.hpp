@@ -3,9 +3,8 @@
 /// the stakes, and with them what the next round costs each miner.
 #pragma once
 
-#include "stakemine/protocol/round_stage.hpp"
-#include "stakemine/protocol/round_state.hpp"
-
+#include "protocol/round_stage.hpp"
+#include "protocol/round_state.hpp"
 #include "protocol/run_parts.hpp"
 #include "protocol/stages/evaluate_model.hpp"
 

@@ -5,8 +5,8 @@
 
 #include "stakemine/consensus/rater.hpp"
 #include "stakemine/core/archive.hpp"
-#include "stakemine/protocol/round_state.hpp"
 
+#include "protocol/round_state.hpp"
 #include "protocol/run_parts.hpp"
 #include "protocol/stages/epoch_updates.hpp"
 

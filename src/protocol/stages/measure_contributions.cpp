@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/stages/measure_contributions.hpp"
 
-#include "stakemine/incentive/gradient_similarity.hpp"
-#include "stakemine/protocol/round_state.hpp"
-#include "stakemine/protocol/run_outcome.hpp"
-
+#include "incentive/value/gradient_similarity.hpp"
 #include "protocol/checks/recomputation.hpp"
+#include "protocol/round_state.hpp"
+#include "protocol/run_outcome.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -2,8 +2,7 @@
 /// Measures how much each update improves the model, for reward rules that pay by it. Runs before the model changes.
 #pragma once
 
-#include "stakemine/protocol/round_stage.hpp"
-
+#include "protocol/round_stage.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <cstdint>

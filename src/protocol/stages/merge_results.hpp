@@ -2,11 +2,10 @@
 /// Merges the accepted results of a user's own work. The stages after it see only their hashes.
 #pragma once
 
-#include "stakemine/network/tree_network.hpp"
-#include "stakemine/protocol/round_stage.hpp"
-#include "stakemine/protocol/round_state.hpp"
-
+#include "network/tree/tree_network.hpp"
 #include "protocol/books/result_merger.hpp"
+#include "protocol/round_stage.hpp"
+#include "protocol/round_state.hpp"
 #include "protocol/run_parts.hpp"
 #include "protocol/shared_metrics.hpp"
 

@@ -13,8 +13,7 @@
 /// validator checks costs it `evaluation_time` and `evaluation_cost`.
 #pragma once
 
-#include "stakemine/consensus/quorum.hpp"
-
+#include "consensus/quorum.hpp"
 #include "protocol/leader/validator_transfer.hpp"
 
 #include <cstdint>

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/stages/protect_aggregate.hpp"
 
-#include "stakemine/core/tree_sum.hpp"
-#include "stakemine/protocol/round_state.hpp"
-#include "stakemine/protocol/run_outcome.hpp"
-
+#include "core/tree_sum.hpp"
+#include "protocol/round_state.hpp"
+#include "protocol/run_outcome.hpp"
 #include "protocol/shared_metrics.hpp"
 
 #include <algorithm>

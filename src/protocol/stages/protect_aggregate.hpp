@@ -3,8 +3,7 @@
 /// lost.
 #pragma once
 
-#include "stakemine/protocol/round_stage.hpp"
-
+#include "protocol/round_stage.hpp"
 #include "protocol/run_parts.hpp"
 
 namespace stakemine::protocol {

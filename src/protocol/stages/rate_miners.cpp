@@ -2,11 +2,11 @@
 #include "protocol/stages/rate_miners.hpp"
 
 #include "stakemine/core/assert.hpp"
-#include "stakemine/core/radix_sort.hpp"
-#include "stakemine/protocol/messages.hpp"
-#include "stakemine/protocol/round_state.hpp"
 
+#include "core/radix_sort.hpp"
+#include "protocol/messages.hpp"
 #include "protocol/round_aggregator.hpp"
+#include "protocol/round_state.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -6,12 +6,12 @@
 
 #include "stakemine/consensus/consensus_rule.hpp"
 #include "stakemine/protocol/population.hpp"
-#include "stakemine/protocol/round_stage.hpp"
-#include "stakemine/protocol/run_outcome.hpp"
 
+#include "protocol/round_stage.hpp"
+#include "protocol/run_outcome.hpp"
+#include "protocol/run_parts.hpp"
 #include "protocol/stages/epoch_updates.hpp"
 #include "protocol/stages/matches.hpp"
-#include "protocol/run_parts.hpp"
 
 #include <cstdint>
 #include <deque>

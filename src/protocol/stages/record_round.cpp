@@ -2,12 +2,12 @@
 #include "protocol/stages/record_round.hpp"
 
 #include "stakemine/core/digest.hpp"
-#include "stakemine/protocol/faulty_transport.hpp"
-#include "stakemine/protocol/round_state.hpp"
-#include "stakemine/protocol/run_outcome.hpp"
 
+#include "protocol/faulty_transport.hpp"
 #include "protocol/live/real_time.hpp"
 #include "protocol/live/recording.hpp"
+#include "protocol/round_state.hpp"
+#include "protocol/run_outcome.hpp"
 #include "protocol/shared_metrics.hpp"
 
 #include <algorithm>

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "stakemine/protocol/round_history.hpp"
-#include "stakemine/protocol/round_stage.hpp"
 
+#include "protocol/round_stage.hpp"
 #include "protocol/run_parts.hpp"
 #include "protocol/stages/running_median.hpp"
 

@@ -2,10 +2,9 @@
 /// Saves a checkpoint if one is due.
 #pragma once
 
-#include "stakemine/protocol/checkpoint_sink.hpp"
-#include "stakemine/protocol/round_stage.hpp"
-#include "stakemine/protocol/round_state.hpp"
-
+#include "protocol/checkpoint_sink.hpp"
+#include "protocol/round_stage.hpp"
+#include "protocol/round_state.hpp"
 #include "protocol/run_parts.hpp"
 
 namespace stakemine::protocol {

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/stages/secure_aggregation.hpp"
 
-#include "stakemine/protocol/round_state.hpp"
-#include "stakemine/protocol/run_outcome.hpp"
-
 #include "core/byte_count.hpp"
 #include "protocol/exchange/masked_sum.hpp"
+#include "protocol/round_state.hpp"
+#include "protocol/run_outcome.hpp"
 #include "protocol/shared_metrics.hpp"
 
 #include <algorithm>

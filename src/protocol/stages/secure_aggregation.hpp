@@ -8,9 +8,9 @@
 #pragma once
 
 #include "stakemine/privacy/secure_sum.hpp"
-#include "stakemine/protocol/privacy_setup.hpp"
-#include "stakemine/protocol/round_stage.hpp"
 
+#include "protocol/privacy_setup.hpp"
+#include "protocol/round_stage.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <string>

@@ -2,10 +2,10 @@
 #include "protocol/stages/settle_payments.hpp"
 
 #include "stakemine/incentive/fairness.hpp"
-#include "stakemine/protocol/round_state.hpp"
-#include "stakemine/protocol/run_outcome.hpp"
 
 #include "protocol/nobody_can_work.hpp"
+#include "protocol/round_state.hpp"
+#include "protocol/run_outcome.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -4,9 +4,9 @@
 #pragma once
 
 #include "stakemine/protocol/round_record.hpp"
-#include "stakemine/protocol/round_stage.hpp"
 
 #include "protocol/books/offence_book.hpp"
+#include "protocol/round_stage.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <cstdint>

@@ -2,12 +2,12 @@
 #include "protocol/stages/stop_when.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/nearest_name.hpp"
-#include "stakemine/protocol/round_state.hpp"
-#include "stakemine/protocol/run_outcome.hpp"
 
+#include "core/nearest_name.hpp"
 #include "protocol/books/result_merger.hpp"
 #include "protocol/build_pipeline.hpp"
+#include "protocol/round_state.hpp"
+#include "protocol/run_outcome.hpp"
 #include "protocol/stages/record_round.hpp"
 
 #include <algorithm>

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "stakemine/config/condition.hpp"
-#include "stakemine/protocol/round_stage.hpp"
 
+#include "protocol/round_stage.hpp"
 #include "protocol/run_parts.hpp"
 #include "protocol/stages/evaluate_model.hpp"
 

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/stages/through_tree.hpp"
 
-#include "stakemine/network/tree_network.hpp"
-#include "stakemine/protocol/messages.hpp"
-
+#include "network/tree/tree_network.hpp"
+#include "protocol/messages.hpp"
 #include "protocol/shared_metrics.hpp"
 
 namespace stakemine::protocol {

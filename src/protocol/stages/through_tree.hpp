@@ -3,8 +3,7 @@
 /// relayed. The round counts the messages and bytes of all hops.
 #pragma once
 
-#include "stakemine/protocol/round_stage.hpp"
-
+#include "protocol/round_stage.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <memory>

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The part of VerifyUpdates that judges the copies and enters the decisions. Threads share the ranges. Audits and
 /// whatever changes the books follow on one thread, in the order of the ranges.
-#include "stakemine/core/radix_sort.hpp"
-
 #include "core/index_blocks.hpp"
+#include "core/radix_sort.hpp"
 #include "protocol/checks/recomputation.hpp"
 #include "protocol/checks/vote_tally.hpp"
 #include "protocol/shared_metrics.hpp"

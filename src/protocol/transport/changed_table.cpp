@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The table of the messages in transit to which a FaultyTransport must still apply faults.
-#include "stakemine/protocol/faulty_transport.hpp"
+#include "protocol/faulty_transport.hpp"
 
 #include <algorithm>
 #include <utility>

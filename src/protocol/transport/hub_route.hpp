@@ -3,7 +3,8 @@
 #pragma once
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/protocol/messages.hpp"
+
+#include "protocol/messages.hpp"
 
 #include <cstddef>
 

@@ -2,8 +2,7 @@
 /// Lets a miner on a real thread compute some updates of the round's plan.
 #pragma once
 
-#include "stakemine/protocol/round_state.hpp"
-
+#include "protocol/round_state.hpp"
 #include "protocol/transport/post.hpp"
 
 #include <span>

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/transport/queued_transport.hpp"
 
-#include "stakemine/protocol/messages.hpp"
-
+#include "protocol/messages.hpp"
 #include "protocol/transport/stopped_response.hpp"
 
 #include <algorithm>

@@ -3,9 +3,8 @@
 /// much faster, but only in virtual time, on idle links, and if no target is given up before the others.
 #pragma once
 
-#include "stakemine/protocol/round_stage.hpp"
-#include "stakemine/protocol/round_state.hpp"
-
+#include "protocol/round_stage.hpp"
+#include "protocol/round_state.hpp"
 #include "protocol/transport/post.hpp"
 
 #include <cstdint>

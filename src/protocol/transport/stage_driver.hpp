@@ -3,7 +3,7 @@
 /// request travels.
 #pragma once
 
-#include "stakemine/protocol/round_state.hpp"
+#include "protocol/round_state.hpp"
 
 namespace stakemine::protocol {
 

@@ -4,7 +4,8 @@
 
 #include "stakemine/core/assert.hpp"
 #include "stakemine/engine/transport.hpp"
-#include "stakemine/protocol/messages.hpp"
+
+#include "protocol/messages.hpp"
 
 #include <algorithm>
 

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/waits/critical_path.hpp"
 
-#include "stakemine/core/now_ns.hpp"
-#include "stakemine/network/tree_network.hpp"
-#include "stakemine/protocol/messages.hpp"
-
+#include "core/platform/now_ns.hpp"
+#include "network/tree/tree_network.hpp"
 #include "protocol/books/lane_log.hpp"
 #include "protocol/live/real_time.hpp"
+#include "protocol/messages.hpp"
 #include "protocol/run_parts.hpp"
 #include "protocol/transport/queue_times.hpp"
 #include "protocol/transport/virtual_carrier.hpp"

@@ -13,8 +13,8 @@
 #pragma once
 
 #include "stakemine/network/availability.hpp"
-#include "stakemine/protocol/round_state.hpp"
 
+#include "protocol/round_state.hpp"
 #include "protocol/waits/failed_shards.hpp"
 #include "protocol/waits/trip_log.hpp"
 

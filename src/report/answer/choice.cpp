@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/answer/choice.hpp"
 
-#include "stakemine/report/result_figures.hpp"
-#include "stakemine/report/wording.hpp"
-
+#include "report/store/result_figures.hpp"
 #include "report/text/plain_number.hpp"
 #include "report/text/text_width.hpp"
+#include "report/text/wording.hpp"
 
 #include <algorithm>
 #include <cmath>

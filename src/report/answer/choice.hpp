@@ -2,7 +2,7 @@
 /// Writes figures with their units and intervals, and says where they are stored.
 #pragma once
 
-#include "stakemine/config/units.hpp"
+#include "stakemine/input/units.hpp"
 #include "stakemine/statistics/statistics.hpp"
 
 #include "report/answer/finding.hpp"

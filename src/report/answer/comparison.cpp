@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/report/comparison.hpp"
+#include "report/answer/comparison.hpp"
 
 #include "stakemine/config/changes.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/report/difference.hpp"
-#include "stakemine/report/result_figures.hpp"
-#include "stakemine/report/wording.hpp"
 
 #include "experiment/config/stop_condition.hpp"
 #include "experiment/summary/chance_faults.hpp"
@@ -15,7 +13,9 @@
 #include "report/answer/run_topics.hpp"
 #include "report/store/implied_defaults.hpp"
 #include "report/store/old_formats.hpp"
+#include "report/store/result_figures.hpp"
 #include "report/text/judgement_words.hpp"
+#include "report/text/wording.hpp"
 #include "study/judge/figure_estimate.hpp"
 #include "study/judge/useful_work.hpp"
 

@@ -2,13 +2,13 @@
 #include "report/answer/decision_effects.hpp"
 
 #include "stakemine/config/changes.hpp"
-#include "stakemine/report/result_figures.hpp"
-#include "stakemine/report/wording.hpp"
 
-#include "config/known_units.hpp"
 #include "experiment/summary/key_figures.hpp"
+#include "input/text/known_units.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/scale_curve.hpp"
+#include "report/store/result_figures.hpp"
+#include "report/text/wording.hpp"
 #include "study/judge/figure_estimate.hpp"
 #include "study/judge/long_run.hpp"
 #include "study/runs/changes.hpp"

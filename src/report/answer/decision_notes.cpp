@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/answer/decision_notes.hpp"
 
-#include "stakemine/report/wording.hpp"
-
 #include "report/answer/choice.hpp"
 #include "report/answer/decision_effects.hpp"
 #include "report/answer/long_run_words.hpp"
 #include "report/answer/missed_faults.hpp"
 #include "report/answer/scale_curve.hpp"
 #include "report/text/judgement_words.hpp"
+#include "report/text/wording.hpp"
 #include "study/judge/figure_estimate.hpp"
 #include "study/judge/score.hpp"
 

@@ -2,7 +2,6 @@
 /// The result of a sweep file with a goal: its best designs, the check of the chosen one, and what each condition
 /// costs.
 #include "stakemine/core/error.hpp"
-#include "stakemine/report/wording.hpp"
 
 #include "report/answer/choice.hpp"
 #include "report/answer/designs.hpp"
@@ -10,6 +9,7 @@
 #include "report/answer/sweep_ranking.hpp"
 #include "report/answer/verdicts.hpp"
 #include "report/text/judgement_words.hpp"
+#include "report/text/wording.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -2,12 +2,12 @@
 #include "report/answer/designs.hpp"
 
 #include "stakemine/report/metrics.hpp"
-#include "stakemine/report/wording.hpp"
 
 #include "experiment/summary/cost.hpp"
 #include "report/answer/goal.hpp"
 #include "report/answer/verdicts.hpp"
 #include "report/text/judgement_words.hpp"
+#include "report/text/wording.hpp"
 #include "study/judge/sweep_check.hpp"
 
 #include <algorithm>

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/answer/finding.hpp"
 
-#include "stakemine/config/json_writer.hpp"
 #include "stakemine/core/assert.hpp"
-#include "stakemine/report/json_members.hpp"
+#include "stakemine/input/json_writer.hpp"
 
 #include "experiment/summary/warning_kinds.hpp"
 #include "report/answer/choice.hpp"
+#include "report/store/json_members.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/result_text.hpp"
 

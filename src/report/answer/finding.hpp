@@ -3,11 +3,11 @@
 /// (page/result.js) and Python only draw it. findings.json lists each row, verdict and warning as a finding.
 #pragma once
 
-#include "stakemine/config/value.hpp"
+#include "stakemine/input/value.hpp"
 #include "stakemine/report/closing_summary.hpp"
-#include "stakemine/report/result_figures.hpp"
 
 #include "report/store/findings_name.hpp"
+#include "report/store/result_figures.hpp"
 #include "report/text/table.hpp"
 
 #include <cstdint>

@@ -3,13 +3,13 @@
 
 #include "stakemine/config/changes.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/nearest_name.hpp"
-#include "stakemine/network/regions.hpp"
 #include "stakemine/report/metrics.hpp"
 #include "stakemine/report/plan_report.hpp"
 #include "stakemine/tasks/task.hpp"
 
 #include "core/did_you_mean.hpp"
+#include "core/nearest_name.hpp"
+#include "network/regions.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The findings of a study of incentives. The terminal shows the same phrases while the study runs.
-#include "stakemine/report/advice.hpp"
-#include "stakemine/report/incentives_report.hpp"
-#include "stakemine/report/wording.hpp"
-
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/key_columns.hpp"
+#include "report/results/incentives_report.hpp"
+#include "report/store/advice.hpp"
 #include "report/text/incentives_words.hpp"
+#include "report/text/wording.hpp"
 
 #include <algorithm>
 #include <cstddef>

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/answer/key_columns.hpp"
 
-#include "stakemine/report/result_figures.hpp"
-
 #include "experiment/summary/key_figures.hpp"
 #include "experiment/summary/result_warnings.hpp"
 #include "experiment/summary/warning_kinds.hpp"
 #include "report/answer/choice.hpp"
+#include "report/store/result_figures.hpp"
 #include "report/text/judgement_words.hpp"
 #include "study/judge/figure_estimate.hpp"
 #include "study/judge/harms.hpp"

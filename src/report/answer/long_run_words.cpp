@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/answer/long_run_words.hpp"
 
-#include "stakemine/report/wording.hpp"
-
 #include "report/answer/choice.hpp"
 #include "report/answer/verdicts.hpp"
 #include "report/text/judgement_words.hpp"
+#include "report/text/wording.hpp"
 #include "study/runs/changes.hpp"
 
 #include <algorithm>

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The result of a plan of one field.
 #include "stakemine/report/plan_report.hpp"
-#include "stakemine/report/result_figures.hpp"
-#include "stakemine/report/wording.hpp"
 
 #include "config/value_like.hpp"
 #include "experiment/summary/equal_miners.hpp"
@@ -10,7 +8,9 @@
 #include "report/answer/findings_of.hpp"
 #include "report/answer/long_run_words.hpp"
 #include "report/answer/verdicts.hpp"
+#include "report/store/result_figures.hpp"
 #include "report/text/judgement_words.hpp"
+#include "report/text/wording.hpp"
 #include "study/judge/field_goal.hpp"
 
 #include <algorithm>

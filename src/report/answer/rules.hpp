@@ -4,7 +4,8 @@
 
 #include "stakemine/experiment/judgement.hpp"
 #include "stakemine/experiment/result.hpp"
-#include "stakemine/report/advice.hpp"
+
+#include "report/store/advice.hpp"
 
 #include <string>
 #include <vector>

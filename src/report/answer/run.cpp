@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/report/result_figures.hpp"
-#include "stakemine/report/wording.hpp"
-
 #include "incentive/token.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/key_columns.hpp"
 #include "report/answer/run_topics.hpp"
+#include "report/store/result_figures.hpp"
 #include "report/store/summary_pointer.hpp"
 #include "report/text/judgement_words.hpp"
+#include "report/text/wording.hpp"
 #include "study/judge/figure_estimate.hpp"
 
 #include <cmath>

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Makes the tables that compare the model of a run with others.
-#include "stakemine/config/cell_text.hpp"
-#include "stakemine/report/result_figures.hpp"
-#include "stakemine/report/wording.hpp"
-
+#include "input/text/cell_text.hpp"
 #include "report/answer/rules.hpp"
 #include "report/answer/run_topics.hpp"
+#include "report/store/result_figures.hpp"
 #include "report/text/judgement_words.hpp"
+#include "report/text/wording.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Makes the tables that say who holds the stake, who works, and who is paid.
-#include "stakemine/config/cell_text.hpp"
-#include "stakemine/report/wording.hpp"
-
 #include "incentive/token.hpp"
+#include "input/text/cell_text.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/run_topics.hpp"
 #include "report/answer/wait_words.hpp"
+#include "report/text/wording.hpp"
 
 #include <algorithm>
 #include <array>

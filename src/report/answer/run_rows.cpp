@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Says which figures each feature of a run shows. Their labels and units are those of result_figures.hpp.
-#include "stakemine/config/cell_text.hpp"
-#include "stakemine/report/wording.hpp"
-
 #include "experiment/summary/load_imbalance.hpp"
+#include "input/text/cell_text.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/run_topics.hpp"
 #include "report/answer/wait_words.hpp"
+#include "report/text/wording.hpp"
 
 #include <algorithm>
 

@@ -1,9 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Makes the second half of a scaling study's result: its bottleneck, and the changes that were simulated.
-#include "stakemine/report/advice.hpp"
-#include "stakemine/report/result_figures.hpp"
-#include "stakemine/report/wording.hpp"
-
 #include "experiment/summary/equal_miners.hpp"
 #include "report/answer/change_names.hpp"
 #include "report/answer/choice.hpp"
@@ -11,8 +7,11 @@
 #include "report/answer/key_columns.hpp"
 #include "report/answer/scale_curve.hpp"
 #include "report/answer/scale_decision.hpp"
+#include "report/store/advice.hpp"
+#include "report/store/result_figures.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/plain_number.hpp"
+#include "report/text/wording.hpp"
 #include "study/judge/decision.hpp"
 
 #include <algorithm>

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/answer/scale_curve.hpp"
 
-#include "stakemine/report/result_figures.hpp"
-#include "stakemine/report/wording.hpp"
-
 #include "experiment/summary/key_figures.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/long_run_words.hpp"
 #include "report/answer/wait_words.hpp"
+#include "report/store/result_figures.hpp"
 #include "report/text/judgement_words.hpp"
+#include "report/text/wording.hpp"
 #include "study/judge/figure_estimate.hpp"
 #include "study/judge/goal.hpp"
 #include "study/runs/scale_record.hpp"

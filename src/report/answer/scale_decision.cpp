@@ -3,7 +3,6 @@
 
 #include "stakemine/config/changes.hpp"
 #include "stakemine/report/manifest.hpp"
-#include "stakemine/report/wording.hpp"
 
 #include "core/shell_command.hpp"
 #include "report/answer/change_names.hpp"
@@ -16,6 +15,7 @@
 #include "report/store/decision_names.hpp"
 #include "report/store/program_name.hpp"
 #include "report/text/judgement_words.hpp"
+#include "report/text/wording.hpp"
 #include "study/judge/decision.hpp"
 
 #include <cmath>

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/answer/scale_size.hpp"
 
-#include "stakemine/report/result_figures.hpp"
-#include "stakemine/report/wording.hpp"
-
 #include "report/answer/choice.hpp"
+#include "report/store/result_figures.hpp"
+#include "report/text/wording.hpp"
 #include "study/judge/figure_estimate.hpp"
 #include "study/judge/goal.hpp"
 #include "study/runs/scale_record.hpp"

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/condition.hpp"
-#include "stakemine/report/wording.hpp"
 
 #include "experiment/summary/warning_kinds.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/text/plain_number.hpp"
 #include "report/text/stress_words.hpp"
+#include "report/text/wording.hpp"
 
 #include <algorithm>
 #include <cmath>

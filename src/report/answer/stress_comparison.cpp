@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/answer/stress_comparison.hpp"
 
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/report/wording.hpp"
 
+#include "config/json_file.hpp"
 #include "core/printable.hpp"
+#include "input/json/json.hpp"
 #include "report/answer/choice.hpp"
 #include "report/text/stress_words.hpp"
+#include "report/text/wording.hpp"
 
 #include <algorithm>
 #include <array>

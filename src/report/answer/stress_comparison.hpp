@@ -2,7 +2,7 @@
 /// Sets stored stress tests side by side, for `diff` and `report`.
 #pragma once
 
-#include "stakemine/config/value.hpp"
+#include "stakemine/input/value.hpp"
 
 #include "report/answer/finding.hpp"
 

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The result of a sweep without a goal.
-#include "stakemine/report/wording.hpp"
-
 #include "report/answer/choice.hpp"
 #include "report/answer/designs.hpp"
 #include "report/answer/findings_of.hpp"
@@ -10,6 +8,7 @@
 #include "report/answer/verdicts.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/result_text.hpp"
+#include "report/text/wording.hpp"
 
 #include <algorithm>
 #include <cmath>

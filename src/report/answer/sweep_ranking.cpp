@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/answer/sweep_ranking.hpp"
 
-#include "stakemine/config/csv.hpp"
-#include "stakemine/report/wording.hpp"
-
+#include "input/table/csv.hpp"
 #include "report/answer/goal.hpp"
 #include "report/answer/verdicts.hpp"
 #include "report/text/judgement_words.hpp"
+#include "report/text/wording.hpp"
 #include "study/batch/lack_of_memory.hpp"
 
 #include <algorithm>

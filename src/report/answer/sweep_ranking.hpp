@@ -3,10 +3,10 @@
 #pragma once
 
 #include "stakemine/report/metrics.hpp"
-#include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/sweep_report.hpp"
 
 #include "report/answer/key_columns.hpp"
+#include "report/store/result_figures.hpp"
 #include "study/judge/sweep_long_runs.hpp"
 
 #include <cstddef>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/answer/untried_designs.hpp"
 
-#include "stakemine/report/advice.hpp"
-#include "stakemine/report/wording.hpp"
+#include "report/store/advice.hpp"
+#include "report/text/wording.hpp"
 
 #include <algorithm>
 #include <cmath>

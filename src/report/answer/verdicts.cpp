@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/answer/verdicts.hpp"
 
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/report/metrics.hpp"
-#include "stakemine/report/result_figures.hpp"
-#include "stakemine/report/wording.hpp"
 
 #include "experiment/config/fixed_defaults.hpp"
+#include "input/json/json.hpp"
 #include "report/answer/choice.hpp"
+#include "report/store/result_figures.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/table.hpp"
+#include "report/text/wording.hpp"
 #include "study/judge/figure_estimate.hpp"
 #include "study/judge/useful_work.hpp"
 

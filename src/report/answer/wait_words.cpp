@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/answer/wait_words.hpp"
 
-#include "stakemine/config/cell_text.hpp"
-
 #include "experiment/tally/wait_totals.hpp"
+#include "input/text/cell_text.hpp"
 #include "report/answer/finding.hpp"
 
 #include <algorithm>

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/report/comparison.hpp"
+#include "report/answer/comparison.hpp"
 
 #include "stakemine/config/changes.hpp"
-#include "stakemine/config/json.hpp"
-#include "stakemine/config/json_writer.hpp"
+#include "stakemine/input/json_writer.hpp"
 #include "stakemine/report/difference.hpp"
 #include "stakemine/report/metrics.hpp"
-#include "stakemine/report/wording.hpp"
 
 #include "core/normal_path.hpp"
+#include "input/json/json.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/shared_page.hpp"
@@ -16,6 +15,7 @@
 #include "report/store/implied_defaults.hpp"
 #include "report/store/replacing.hpp"
 #include "report/text/judgement_words.hpp"
+#include "report/text/wording.hpp"
 
 #include <algorithm>
 #include <array>

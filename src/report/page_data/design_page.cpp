@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/page_data/design_page.hpp"
 
-#include "stakemine/config/json.hpp"
 #include "stakemine/report/metrics.hpp"
 
 #include "core/text_stream.hpp"
+#include "input/json/json.hpp"
 #include "report/page_data/page_json.hpp"
 
 #include <algorithm>

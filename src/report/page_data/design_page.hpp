@@ -2,7 +2,7 @@
 /// The data of the pages that show the designs of a sweep file with a goal.
 #pragma once
 
-#include "stakemine/config/json_writer.hpp"
+#include "stakemine/input/json_writer.hpp"
 #include "stakemine/report/manifest.hpp"
 
 #include "report/answer/designs.hpp"

@@ -2,8 +2,8 @@
 /// Writes the results of `stakemine incentives` as members of a JSON object, for summary.json and for the page.
 #pragma once
 
-#include "stakemine/config/json_writer.hpp"
 #include "stakemine/game/report.hpp"
+#include "stakemine/input/json_writer.hpp"
 
 #include <algorithm>
 #include <string_view>

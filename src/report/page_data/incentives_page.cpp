@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/config/json_writer.hpp"
-#include "stakemine/report/advice.hpp"
-#include "stakemine/report/incentives_report.hpp"
-#include "stakemine/report/wording.hpp"
+#include "stakemine/input/json_writer.hpp"
 
 #include "report/answer/findings_of.hpp"
 #include "report/page_data/incentives_json.hpp"
 #include "report/page_data/page_json.hpp"
+#include "report/results/incentives_report.hpp"
+#include "report/store/advice.hpp"
 #include "report/text/incentives_words.hpp"
+#include "report/text/wording.hpp"
 
 #include <algorithm>
 #include <set>

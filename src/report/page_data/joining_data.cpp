@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/page_data/joining_data.hpp"
 
-#include "stakemine/config/cell_text.hpp"
-
+#include "input/text/cell_text.hpp"
 #include "report/page_data/page_json.hpp"
 
 #include <algorithm>

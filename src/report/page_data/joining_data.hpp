@@ -2,8 +2,8 @@
 /// The data of the chart that shows each miner alone, together and pooled.
 #pragma once
 
-#include "stakemine/config/json_writer.hpp"
 #include "stakemine/experiment/result.hpp"
+#include "stakemine/input/json_writer.hpp"
 
 namespace stakemine::report {
 

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/report/page.hpp"
+#include "report/page_data/page.hpp"
 
-#include "stakemine/config/json_writer.hpp"
-#include "stakemine/report/tables.hpp"
-#include "stakemine/report/wording.hpp"
+#include "stakemine/input/json_writer.hpp"
 
 #include "core/text_stream.hpp"
 #include "report/answer/findings_of.hpp"
@@ -12,6 +10,8 @@
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/shares.hpp"
 #include "report/page_data/waits_data.hpp"
+#include "report/store/tables.hpp"
+#include "report/text/wording.hpp"
 
 #include <algorithm>
 #include <functional>

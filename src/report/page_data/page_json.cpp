@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/page_data/page_json.hpp"
 
-#include "stakemine/report/result_figures.hpp"
-#include "stakemine/report/result_members.hpp"
-
 #include "core/printable.hpp"
 #include "core/shell_command.hpp"
 #include "report/answer/finding.hpp"
 #include "report/store/library_command.hpp"
+#include "report/store/result_figures.hpp"
+#include "report/store/result_members.hpp"
 
 #include <cstddef>
 

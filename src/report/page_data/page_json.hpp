@@ -2,13 +2,13 @@
 /// Writes the parts of the data that several pages share.
 #pragma once
 
-#include "stakemine/config/json_writer.hpp"
 #include "stakemine/experiment/result.hpp"
-#include "stakemine/report/json_members.hpp"
+#include "stakemine/input/json_writer.hpp"
 #include "stakemine/report/manifest.hpp"
 
 #include "report/page_data/page_parts.hpp"
 #include "report/page_data/shared_page.hpp"
+#include "report/store/json_members.hpp"
 
 #include <concepts>
 #include <functional>

@@ -4,8 +4,8 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/content_hash.hpp"
 #include "stakemine/core/digest.hpp"
-#include "stakemine/report/hub_page.hpp"
 
+#include "report/page_data/hub_page.hpp"
 #include "report/store/written_files.hpp"
 
 #include <string>

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/page_data/page_paths.hpp"
 
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 
-#include "config/own_json.hpp"
 #include "core/printable.hpp"
 #include "core/shell_command.hpp"
+#include "input/json/json.hpp"
+#include "input/json/own_json.hpp"
 #include "report/store/stored_summary.hpp"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The data of the page of a plan.
-#include "stakemine/config/json_writer.hpp"
+#include "stakemine/input/json_writer.hpp"
 #include "stakemine/report/plan_report.hpp"
 
 #include "config/value_like.hpp"

@@ -1,25 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/page_data/scale_comparison.hpp"
 
-#include "stakemine/config/csv.hpp"
-#include "stakemine/config/json.hpp"
-#include "stakemine/config/json_writer.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/ids.hpp"
+#include "stakemine/input/json_writer.hpp"
 #include "stakemine/report/difference.hpp"
-#include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/scale_report.hpp"
-#include "stakemine/report/wording.hpp"
 
+#include "config/json_file.hpp"
 #include "core/normal_path.hpp"
 #include "experiment/summary/key_figures.hpp"
+#include "input/json/json.hpp"
+#include "input/table/csv.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/scale_curve.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/shared_page.hpp"
 #include "report/store/implied_defaults.hpp"
 #include "report/store/replacing.hpp"
+#include "report/store/result_figures.hpp"
 #include "report/store/stored_notes.hpp"
+#include "report/text/wording.hpp"
 
 #include <algorithm>
 #include <map>

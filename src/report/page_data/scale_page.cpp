@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/report/scale_page.hpp"
+#include "report/page_data/scale_page.hpp"
 
-#include "stakemine/config/json_writer.hpp"
-#include "stakemine/report/advice.hpp"
-#include "stakemine/report/wording.hpp"
+#include "stakemine/input/json_writer.hpp"
 
 #include "report/answer/decision_effects.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/scale_curve.hpp"
 #include "report/answer/scale_decision.hpp"
 #include "report/page_data/page_json.hpp"
+#include "report/store/advice.hpp"
 #include "report/text/judgement_words.hpp"
+#include "report/text/wording.hpp"
 #include "study/judge/decision.hpp"
 
 #include <fmt/core.h>

@@ -2,9 +2,9 @@
 #include "report/page_data/shared_page.hpp"
 
 #include "stakemine/config/changes.hpp"
-#include "stakemine/config/json.hpp"
 
 #include "core/quoted_cells.hpp"
+#include "input/json/json.hpp"
 #include "report/answer/finding.hpp"
 #include "report/page_data/page_json.hpp"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/page_data/shares.hpp"
 
-#include "stakemine/core/radix_sort.hpp"
+#include "core/radix_sort.hpp"
 
 #include <algorithm>
 #include <functional>

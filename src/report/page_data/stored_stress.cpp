@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/page_data/stored_stress.hpp"
 
-#include "stakemine/report/page.hpp"
 #include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/stress_report.hpp"
 
 #include "report/answer/stress_comparison.hpp"
+#include "report/page_data/page.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/store/stored_summary.hpp"
 

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/config/json.hpp"
-#include "stakemine/config/json_writer.hpp"
+#include "stakemine/input/json_writer.hpp"
 #include "stakemine/report/sweep_report.hpp"
-#include "stakemine/report/wording.hpp"
 
 #include "core/text_stream.hpp"
+#include "input/json/json.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/sweep_ranking.hpp"
 #include "report/page_data/design_page.hpp"
@@ -12,6 +11,7 @@
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/shares.hpp"
 #include "report/text/judgement_words.hpp"
+#include "report/text/wording.hpp"
 
 #include <algorithm>
 #include <cstdlib>

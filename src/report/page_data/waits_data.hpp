@@ -2,8 +2,8 @@
 /// The data for a page's charts of what the rounds waited for.
 #pragma once
 
-#include "stakemine/config/json_writer.hpp"
 #include "stakemine/experiment/result.hpp"
+#include "stakemine/input/json_writer.hpp"
 
 namespace stakemine::report {
 

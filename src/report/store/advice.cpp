@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/report/advice.hpp"
+#include "report/store/advice.hpp"
 
 #include "stakemine/config/changes.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/report/manifest.hpp"
 
 #include "core/shell_command.hpp"
+#include "input/json/json.hpp"
 #include "report/store/assignment.hpp"
 
 #include <ostream>

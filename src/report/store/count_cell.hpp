@@ -2,7 +2,7 @@
 /// Reads a whole number of a stored table.
 #pragma once
 
-#include "stakemine/config/csv.hpp"
+#include "input/table/csv.hpp"
 
 #include <charconv>
 #include <cstddef>

@@ -2,7 +2,8 @@
 #include "report/store/create_parents.hpp"
 
 #include "stakemine/core/file_descriptor.hpp"
-#include "stakemine/report/output_file.hpp"
+
+#include "report/store/output_file.hpp"
 
 #include <cerrno>
 

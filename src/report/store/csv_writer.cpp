@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/report/csv_writer.hpp"
+#include "report/store/csv_writer.hpp"
 
-#include "stakemine/config/number_text.hpp"
-
+#include "input/json/number_text.hpp"
 #include "report/store/formula_text.hpp"
 
 #include <algorithm>

@@ -2,10 +2,11 @@
 #include "stakemine/report/difference.hpp"
 
 #include "stakemine/config/changes.hpp"
-#include "stakemine/config/csv.hpp"
-#include "stakemine/config/json.hpp"
-#include "stakemine/config/units.hpp"
+#include "stakemine/input/units.hpp"
 #include "stakemine/report/metrics.hpp"
+
+#include "input/json/json.hpp"
+#include "input/table/csv.hpp"
 
 #include <algorithm>
 #include <array>

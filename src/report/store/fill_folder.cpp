@@ -3,9 +3,9 @@
 
 #include "stakemine/core/file_descriptor.hpp"
 #include "stakemine/core/owned_folder.hpp"
-#include "stakemine/report/output_file.hpp"
 
 #include "core/platform/file_access.hpp"
+#include "report/store/output_file.hpp"
 #include "report/store/replacing.hpp"
 #include "report/store/unfinished_run.hpp"
 

@@ -5,8 +5,8 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/file_descriptor.hpp"
 #include "stakemine/core/owned_folder.hpp"
-#include "stakemine/core/platform.hpp"
 
+#include "core/platform/platform.hpp"
 #include "report/store/partial_file.hpp"
 
 #include <cerrno>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/store/graph_files.hpp"
 
-#include "stakemine/report/csv_writer.hpp"
+#include "report/store/csv_writer.hpp"
 
 #include <iosfwd>
 #include <span>

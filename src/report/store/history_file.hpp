@@ -4,8 +4,9 @@
 
 #include "stakemine/core/content_hash.hpp"
 #include "stakemine/core/file_descriptor.hpp"
-#include "stakemine/experiment/checkpoints.hpp"
 #include "stakemine/protocol/round_record.hpp"
+
+#include "experiment/run/checkpoints.hpp"
 
 #include <functional>
 #include <memory>

@@ -3,7 +3,7 @@
 
 #include "stakemine/config/changes.hpp"
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/json_writer.hpp"
+#include "stakemine/input/json_writer.hpp"
 #include "stakemine/learning/config.hpp"
 #include "stakemine/protocol/protocol_config.hpp"
 #include "stakemine/stake/allocation_config.hpp"

@@ -3,7 +3,7 @@
 /// stay as it is, because hashes depend on it. So these defaults are added only where a config is shown or compared.
 #pragma once
 
-#include "stakemine/config/value.hpp"
+#include "stakemine/input/value.hpp"
 #include "stakemine/report/difference.hpp"
 
 #include <vector>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/store/joining_columns.hpp"
 
-#include "stakemine/config/csv.hpp"
+#include "input/table/csv.hpp"
 
 #include <cmath>
 #include <cstddef>

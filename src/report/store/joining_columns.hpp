@@ -3,7 +3,8 @@
 #pragma once
 
 #include "stakemine/experiment/result.hpp"
-#include "stakemine/report/csv_writer.hpp"
+
+#include "report/store/csv_writer.hpp"
 
 #include <filesystem>
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/report/manifest.hpp"
 
-#include "stakemine/config/json.hpp"
-#include "stakemine/config/json_writer.hpp"
 #include "stakemine/core/digest.hpp"
-#include "stakemine/core/math_library.hpp"
 #include "stakemine/core/versions.hpp"
-#include "stakemine/report/result_members.hpp"
+#include "stakemine/input/json_writer.hpp"
 
+#include "core/math_library.hpp"
+#include "input/json/json.hpp"
+#include "report/store/result_members.hpp"
 #include "report/store/stored_summary.hpp"
 #include "report_git_id.hpp"
 

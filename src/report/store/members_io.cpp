@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/report/members_io.hpp"
+#include "report/store/members_io.hpp"
 
 #include "stakemine/core/error.hpp"
 

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/report/metrics.hpp"
 
-#include "stakemine/config/cell_text.hpp"
-#include "stakemine/config/json_writer.hpp"
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/input_notes.hpp"
-#include "stakemine/core/nearest_name.hpp"
-#include "stakemine/report/result_figures.hpp"
-#include "stakemine/report/tables.hpp"
+#include "stakemine/input/json_writer.hpp"
 
 #include "core/did_you_mean.hpp"
+#include "core/input_notes.hpp"
+#include "core/nearest_name.hpp"
 #include "experiment/figures/figures.hpp"
+#include "input/text/cell_text.hpp"
+#include "report/store/result_figures.hpp"
 #include "report/store/summary_pointer.hpp"
+#include "report/store/tables.hpp"
 #include "report/store/work_metric_path.hpp"
 #include "study/runs/run_view.hpp"
 

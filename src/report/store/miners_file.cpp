@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Writes miners.csv, which is by far the largest file of most runs.
-#include "stakemine/config/number_text.hpp"
 #include "stakemine/core/assert.hpp"
-#include "stakemine/report/csv_writer.hpp"
-#include "stakemine/report/tables.hpp"
 
 #include "core/text_stream.hpp"
+#include "input/json/number_text.hpp"
+#include "report/store/csv_writer.hpp"
 #include "report/store/joining_columns.hpp"
+#include "report/store/tables.hpp"
 
 #include <algorithm>
 #include <charconv>

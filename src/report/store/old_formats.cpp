@@ -4,10 +4,10 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/experiment/config.hpp"
 #include "stakemine/report/difference.hpp"
-#include "stakemine/report/members_io.hpp"
 
 #include "config/parameter_units.hpp"
 #include "report/store/findings_name.hpp"
+#include "report/store/members_io.hpp"
 #include "report/store/stored_summary.hpp"
 #include "study/old_formats.hpp"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/report/output_file.hpp"
+#include "report/store/output_file.hpp"
 
 #include "stakemine/core/content_hash.hpp"
 #include "stakemine/core/file_descriptor.hpp"

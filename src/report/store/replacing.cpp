@@ -1,18 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/store/replacing.hpp"
 
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/content_hash.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/file_owner.hpp"
 #include "stakemine/core/owned_folder.hpp"
-#include "stakemine/report/advice.hpp"
 #include "stakemine/report/manifest.hpp"
 #include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/study_directory.hpp"
 
+#include "config/json_file.hpp"
+#include "core/file_owner.hpp"
 #include "core/lock_file.hpp"
 #include "core/shell_command.hpp"
+#include "input/json/json.hpp"
+#include "report/store/advice.hpp"
 #include "report/store/decision_names.hpp"
 #include "report/store/findings_name.hpp"
 #include "report/store/old_formats.hpp"

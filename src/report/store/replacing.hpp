@@ -2,7 +2,7 @@
 /// Decides what may be replaced in a folder, for every kind of result. A new file of a result gets its name here.
 #pragma once
 
-#include "stakemine/config/input_file.hpp"
+#include "stakemine/input/input_file.hpp"
 #include "stakemine/report/manifest.hpp"
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/report/result_figures.hpp"
+#include "report/store/result_figures.hpp"
 
 #include "stakemine/core/assert.hpp"
 

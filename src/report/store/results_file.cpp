@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/store/results_file.hpp"
 
-#include "stakemine/config/cell_text.hpp"
-#include "stakemine/config/csv.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/free_memory.hpp"
 
-#include "config/quoted.hpp"
+#include "core/platform/free_memory.hpp"
+#include "input/json/quoted.hpp"
+#include "input/table/csv.hpp"
+#include "input/text/cell_text.hpp"
 
 #include <fstream>
 #include <string>

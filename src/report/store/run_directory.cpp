@@ -3,15 +3,15 @@
 
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/platform.hpp"
-#include "stakemine/report/output_file.hpp"
 
 #include "core/lock_file.hpp"
 #include "core/normal_path.hpp"
 #include "core/platform/folder_access.hpp"
+#include "core/platform/platform.hpp"
 #include "report/store/create_parents.hpp"
 #include "report/store/fill_folder.hpp"
 #include "report/store/free_names.hpp"
+#include "report/store/output_file.hpp"
 #include "report/store/replacing.hpp"
 #include "report/store/unfinished_run.hpp"
 

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/report/stored_files.hpp"
+#include "report/store/stored_files.hpp"
 
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/math_library.hpp"
 #include "stakemine/core/versions.hpp"
 #include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/study_directory.hpp"
 
+#include "config/json_file.hpp"
+#include "core/math_library.hpp"
 #include "core/python_code.hpp"
+#include "input/json/json.hpp"
 #include "report/store/old_formats.hpp"
 #include "report/store/stored_summary.hpp"
 #include "study/old_identity.hpp"

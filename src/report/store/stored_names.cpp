@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/store/stored_names.hpp"
 
-#include "stakemine/config/csv.hpp"
-#include "stakemine/config/json.hpp"
-
+#include "config/json_file.hpp"
+#include "input/json/json.hpp"
+#include "input/table/csv.hpp"
 #include "report/store/findings_name.hpp"
 #include "report/store/old_formats.hpp"
 #include "report/store/replacing.hpp"

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/store/stored_notes.hpp"
 
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 
+#include "config/json_file.hpp"
 #include "experiment/summary/warning_kinds.hpp"
+#include "input/json/json.hpp"
 #include "report/store/findings_name.hpp"
 #include "study/old_formats.hpp"
 

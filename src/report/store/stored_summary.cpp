@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/store/stored_summary.hpp"
 
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/versions.hpp"
-#include "stakemine/report/result_members.hpp"
 
+#include "input/json/json.hpp"
 #include "report/store/old_formats.hpp"
+#include "report/store/result_members.hpp"
 
 #include <fstream>
 #include <iterator>

@@ -2,8 +2,8 @@
 /// Reads summary.json, timeline.json and manifest.json.
 #pragma once
 
-#include "stakemine/config/value.hpp"
 #include "stakemine/experiment/result.hpp"
+#include "stakemine/input/value.hpp"
 #include "stakemine/report/manifest.hpp"
 
 #include <filesystem>

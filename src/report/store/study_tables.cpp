@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/report/study_tables.hpp"
 
-#include "stakemine/report/csv_writer.hpp"
+#include "report/store/csv_writer.hpp"
 
 #include <algorithm>
 

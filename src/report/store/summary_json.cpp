@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Writes summary.json, and lists the paths that its numbers can have.
 #include "stakemine/experiment/judgement.hpp"
-#include "stakemine/report/result_figures.hpp"
-#include "stakemine/report/result_members.hpp"
-#include "stakemine/report/tables.hpp"
+
+#include "report/store/result_figures.hpp"
+#include "report/store/result_members.hpp"
+#include "report/store/tables.hpp"
 
 #include <type_traits>
 #include <utility>

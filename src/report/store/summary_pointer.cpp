@@ -2,8 +2,9 @@
 #include "report/store/summary_pointer.hpp"
 
 #include "stakemine/config/changes.hpp"
-#include "stakemine/config/json_writer.hpp"
-#include "stakemine/report/tables.hpp"
+#include "stakemine/input/json_writer.hpp"
+
+#include "report/store/tables.hpp"
 
 #include <algorithm>
 #include <cstdlib>

@@ -2,7 +2,7 @@
 /// Finds a number of summary.json by its path.
 #pragma once
 
-#include "stakemine/config/value.hpp"
+#include "stakemine/input/value.hpp"
 
 #include <optional>
 #include <string>

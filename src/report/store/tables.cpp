@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/report/tables.hpp"
+#include "report/store/tables.hpp"
 
 #include "stakemine/core/assert.hpp"
-#include "stakemine/report/csv_writer.hpp"
 
+#include "report/store/csv_writer.hpp"
 #include "report/store/optional_miner_columns.hpp"
 
 #include <algorithm>

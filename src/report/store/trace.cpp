@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/report/trace.hpp"
+#include "report/store/trace.hpp"
 
-#include "stakemine/protocol/messages.hpp"
-
+#include "protocol/messages.hpp"
 #include "report/store/lane_stack.hpp"
 #include "report/store/trace_events.hpp"
 #include "report/store/trace_miners.hpp"

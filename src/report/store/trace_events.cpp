@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/store/trace_events.hpp"
 
-#include "stakemine/report/json_members.hpp"
+#include "report/store/json_members.hpp"
 
 #include <algorithm>
 

@@ -2,8 +2,8 @@
 /// Writes Chrome's trace event format, which Perfetto reads: one JSON document, written event by event.
 #pragma once
 
-#include "stakemine/config/json_writer.hpp"
 #include "stakemine/core/time.hpp"
+#include "stakemine/input/json_writer.hpp"
 
 #include <cstdint>
 #include <ostream>

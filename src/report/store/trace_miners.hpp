@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Draws the lanes of single miners in trace.json, from the records of each round.
 ///
-/// report/trace.hpp names the slices. A transfer includes the time that its message waits in queues. `compute` includes
-/// pauses, and is drawn whether or not the result is accepted later. Asynchronous runs show it only if the result
-/// arrived. The lane `waits` always includes the slowest round, even if that round comes after the limit of events.
+/// report/store/trace.hpp names the slices. A transfer includes the time that its message waits in queues. `compute`
+/// includes pauses, and is drawn whether or not the result is accepted later. Asynchronous runs show it only if the
+/// result arrived. The lane `waits` always includes the slowest round, even if that round comes after the limit of
+/// events.
 #pragma once
 
 #include "stakemine/protocol/round_record.hpp"

@@ -3,10 +3,10 @@
 
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/owned_folder.hpp"
-#include "stakemine/experiment/checkpoints.hpp"
 
 #include "core/normal_path.hpp"
 #include "core/platform/folder_access.hpp"
+#include "experiment/run/checkpoints.hpp"
 
 #include <string>
 #include <system_error>

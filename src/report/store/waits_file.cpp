@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/store/waits_file.hpp"
 
-#include "stakemine/config/csv.hpp"
-#include "stakemine/report/csv_writer.hpp"
-#include "stakemine/report/tables.hpp"
-
+#include "input/table/csv.hpp"
 #include "report/store/count_cell.hpp"
+#include "report/store/csv_writer.hpp"
 #include "report/store/formula_text.hpp"
+#include "report/store/tables.hpp"
 
 #include <algorithm>
 #include <system_error>

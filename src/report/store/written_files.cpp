@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/store/written_files.hpp"
 
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/file_descriptor.hpp"
 #include "stakemine/core/owned_folder.hpp"
-#include "stakemine/report/advice.hpp"
 
+#include "config/json_file.hpp"
+#include "input/json/json.hpp"
+#include "report/store/advice.hpp"
 #include "report/store/findings_name.hpp"
 #include "report/store/old_formats.hpp"
 #include "report/store/partial_file.hpp"

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Orders the mitigations that a study of incentives advises.
-#include "stakemine/report/incentives_report.hpp"
-
+#include "report/results/incentives_report.hpp"
 #include "report/text/incentives_words.hpp"
 
 #include <algorithm>

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/report/closing_summary.hpp"
 
-#include "stakemine/report/wording.hpp"
-
 #include "report/answer/findings_of.hpp"
 #include "report/text/result_text.hpp"
 #include "report/text/table.hpp"
+#include "report/text/wording.hpp"
 
 #include <fmt/core.h>
 

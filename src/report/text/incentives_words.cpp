@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/text/incentives_words.hpp"
 
-#include "stakemine/config/json.hpp"
-#include "stakemine/report/advice.hpp"
-#include "stakemine/report/incentives_report.hpp"
-#include "stakemine/report/wording.hpp"
-
 #include "core/printable.hpp"
 #include "game/range_ends.hpp"
+#include "input/json/json.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
+#include "report/results/incentives_report.hpp"
+#include "report/store/advice.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/table.hpp"
+#include "report/text/wording.hpp"
 
 #include <algorithm>
 #include <cmath>

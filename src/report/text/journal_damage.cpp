@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/error.hpp"
-#include "stakemine/report/stored_files.hpp"
-#include "stakemine/report/wording.hpp"
 #include "stakemine/study/limit_search.hpp"
+
+#include "report/store/stored_files.hpp"
+#include "report/text/wording.hpp"
 
 #include <algorithm>
 

@@ -2,10 +2,10 @@
 #include "report/text/judgement_words.hpp"
 
 #include "stakemine/core/assert.hpp"
-#include "stakemine/report/result_figures.hpp"
 
 #include "experiment/summary/result_warnings.hpp"
 #include "report/answer/choice.hpp"
+#include "report/store/result_figures.hpp"
 
 #include <algorithm>
 #include <cctype>

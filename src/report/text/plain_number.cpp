@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/text/plain_number.hpp"
 
-#include "stakemine/report/wording.hpp"
+#include "report/text/wording.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/report/progress.hpp"
-
-#include "stakemine/report/wording.hpp"
+#include "report/text/progress.hpp"
 
 #include "core/printable.hpp"
+#include "report/text/wording.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/text/scale_terminal.hpp"
 
-#include "stakemine/report/result_figures.hpp"
-#include "stakemine/report/wording.hpp"
-
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/scale_curve.hpp"
+#include "report/store/result_figures.hpp"
 #include "report/text/result_text.hpp"
 #include "report/text/table.hpp"
+#include "report/text/wording.hpp"
 
 #include <array>
 

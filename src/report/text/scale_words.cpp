@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/report/scale_report.hpp"
-#include "stakemine/report/wording.hpp"
 
 #include "report/answer/choice.hpp"
 #include "report/answer/scale_curve.hpp"
 #include "report/text/scale_terminal.hpp"
+#include "report/text/wording.hpp"
 
 #include <cmath>
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/text/stress_words.hpp"
 
-#include "stakemine/report/wording.hpp"
 #include "stakemine/statistics/statistics.hpp"
 
 #include "report/answer/findings_of.hpp"
 #include "report/text/result_text.hpp"
+#include "report/text/wording.hpp"
 
 #include <algorithm>
 #include <cmath>

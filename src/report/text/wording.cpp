@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/report/wording.hpp"
+#include "report/text/wording.hpp"
 
 #include <array>
 #include <cmath>

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/stake/apportionment_rules.hpp"
-
+#include "stake/allocation/apportionment_rules.hpp"
 #include "stake/allocation/selection.hpp"
 #include "stake/wide.hpp"
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/stake/apportionment_rules.hpp"
 
+#include "stake/allocation/apportionment_rules.hpp"
 #include "stake/wide.hpp"
 
 #include <algorithm>

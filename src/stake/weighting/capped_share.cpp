@@ -3,7 +3,8 @@
 
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/running_sum.hpp"
-#include "stakemine/core/tree_sum.hpp"
+
+#include "core/tree_sum.hpp"
 
 #include <algorithm>
 #include <vector>

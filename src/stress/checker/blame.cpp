@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Law 7: nobody is punished for what others did.
-#include "stakemine/network/tree.hpp"
-
 #include "experiment/config/network_defaults.hpp"
+#include "network/tree/tree.hpp"
 #include "stress/checker/checked_run.hpp"
 #include "stress/checker/longest_sending.hpp"
 

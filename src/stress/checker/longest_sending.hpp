@@ -2,8 +2,7 @@
 /// Bounds the time of a transfer without the network's own model.
 #pragma once
 
-#include "stakemine/network/tcp.hpp"
-
+#include "network/tcp.hpp"
 #include "stress/checker/checked_run.hpp"
 
 #include <algorithm>

@@ -2,7 +2,7 @@
 /// The periods in which each miner was down during a run.
 #pragma once
 
-#include "stakemine/experiment/population.hpp"
+#include "experiment/run/population.hpp"
 
 #include <cstdint>
 #include <vector>

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Law 4 for trees: an aggregator gives up a miner only at its `wait`, at its cutoff, or at the deadline.
-#include "stakemine/network/tree.hpp"
-
 #include "experiment/config/defaults.hpp"
 #include "experiment/config/network_defaults.hpp"
 #include "experiment/summary/cost.hpp"
+#include "network/tree/tree.hpp"
 #include "stress/checker/checked_run.hpp"
 #include "stress/checker/longest_sending.hpp"
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/stress/loads.hpp"
-
+#include "stress/load/loads.hpp"
 #include "stress/load_state.hpp"
 
 #include <numeric>

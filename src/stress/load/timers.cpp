@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/random.hpp"
-#include "stakemine/stress/loads.hpp"
 
+#include "stress/load/loads.hpp"
 #include "stress/load_state.hpp"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/description.hpp"
-#include "stakemine/stress/loads.hpp"
 
+#include "stress/load/loads.hpp"
 #include "stress/volleys.hpp"
 
 namespace stakemine::stress {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stress/own/first_calls.hpp"
 
-#include "stakemine/core/now_ns.hpp"
-#include "stakemine/engine/workers.hpp"
 #include "stakemine/experiment/simulate.hpp"
 
 #include "core/platform/interleaving.hpp"
+#include "core/platform/now_ns.hpp"
+#include "engine/workers.hpp"
 #include "experiment/run/simulate_as_is.hpp"
 #include "tasks/own/stand_in.hpp"
 #include "tasks/own/users_call.hpp"

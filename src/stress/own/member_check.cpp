@@ -2,9 +2,10 @@
 #include "stress/own/member_check.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/now_ns.hpp"
 
 #include "config/unlisted_choices.hpp"
+#include "core/platform/now_ns.hpp"
+#include "experiment/run/checkpoints.hpp"
 #include "stress/simulate_trial.hpp"
 
 #include <algorithm>

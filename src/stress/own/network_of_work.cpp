@@ -2,9 +2,9 @@
 // The runs of a network are compared by hashes, which rounding would change. So a result's hash here is that of its
 // range, unless it really differs from the first result of that range and state.
 #include "stakemine/core/error.hpp"
-#include "stakemine/engine/workers.hpp"
 
 #include "core/out_of_memory.hpp"
+#include "engine/workers.hpp"
 #include "stress/own/round_checks.hpp"
 #include "stress/own/work_checks.hpp"
 #include "stress/own/work_guard.hpp"

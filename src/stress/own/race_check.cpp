@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compares the results of calls one after another with those of many calls at the same time.
-#include "stakemine/core/now_ns.hpp"
-#include "stakemine/engine/workers.hpp"
-
+#include "core/platform/now_ns.hpp"
+#include "engine/workers.hpp"
 #include "stress/own/first_calls.hpp"
 #include "stress/own/round_checks.hpp"
 #include "tasks/own/users_call.hpp"

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stress/own/tolerance.hpp"
 
-#include "stakemine/config/json.hpp"
-#include "stakemine/config/json_writer.hpp"
+#include "stakemine/input/json_writer.hpp"
 
+#include "input/json/json.hpp"
 #include "tasks/own/users_call.hpp"
 
 #include <algorithm>

@@ -5,7 +5,7 @@
 /// result contains a `float`, the tolerance is at least 1e-3.
 #pragma once
 
-#include "stakemine/config/value.hpp"
+#include "stakemine/input/value.hpp"
 #include "stakemine/tasks/shard_code.hpp"
 
 #include "protocol/books/result_merger.hpp"

@@ -4,13 +4,12 @@
 // passed alone. After any other failure, the checks run in this process.
 #include "stress/own/work_checks.hpp"
 
-#include "stakemine/core/now_ns.hpp"
-#include "stakemine/engine/ticker.hpp"
-#include "stakemine/engine/workers.hpp"
-
 #include "core/out_of_memory.hpp"
 #include "core/platform/child_process.hpp"
 #include "core/platform/interleaving.hpp"
+#include "core/platform/now_ns.hpp"
+#include "engine/ticker.hpp"
+#include "engine/workers.hpp"
 #include "stress/own/first_calls.hpp"
 #include "stress/own/work_guard.hpp"
 #include "stress/time_limit.hpp"

@@ -2,11 +2,11 @@
 /// Notices when a user's C++ code crashes or hangs in this process, and says in which call.
 #pragma once
 
-#include "stakemine/engine/ticker.hpp"
 #include "stakemine/stress/stress.hpp"
 
 #include "core/platform/child_process.hpp"
 #include "core/platform/crash_catcher.hpp"
+#include "engine/ticker.hpp"
 
 namespace stakemine::stress {
 

@@ -4,10 +4,10 @@
 #include "study/batch/batch.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/interruption.hpp"
-#include "stakemine/engine/workers.hpp"
 
+#include "core/interruption.hpp"
 #include "engine/thread_limits.hpp"
+#include "engine/workers.hpp"
 #include "study/batch/run_queue.hpp"
 #include "study/batch/run_threads.hpp"
 #include "study/batch/study_ranks.hpp"

@@ -4,12 +4,12 @@
 #include "stakemine/config/document.hpp"
 #include "stakemine/experiment/config.hpp"
 #include "stakemine/network/full_mesh.hpp"
-#include "stakemine/network/graph.hpp"
-#include "stakemine/network/regions.hpp"
-#include "stakemine/network/star.hpp"
 #include "stakemine/study/plan.hpp"
 
 #include "config/value_like.hpp"
+#include "network/graph.hpp"
+#include "network/regions.hpp"
+#include "network/star.hpp"
 #include "study/runs/changes.hpp"
 
 #include <algorithm>

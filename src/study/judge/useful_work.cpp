@@ -3,9 +3,9 @@
 
 #include "stakemine/study/sweep.hpp"
 #include "stakemine/tasks/task.hpp"
-#include "stakemine/tasks/timing_task.hpp"
 
 #include "config/upper_limit.hpp"
+#include "tasks/timing_task.hpp"
 
 #include <algorithm>
 #include <cmath>

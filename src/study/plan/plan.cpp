@@ -3,10 +3,10 @@
 
 #include "stakemine/config/axis.hpp"
 #include "stakemine/config/changes.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/assert.hpp"
 
 #include "config/value_like.hpp"
+#include "input/json/json.hpp"
 #include "study/batch/batch.hpp"
 #include "study/judge/plan_check.hpp"
 #include "study/old_formats.hpp"

@@ -3,9 +3,9 @@
 #include "study/plan/plan_attempts.hpp"
 
 #include "stakemine/config/changes.hpp"
-#include "stakemine/config/json.hpp"
 
 #include "config/value_like.hpp"
+#include "input/json/json.hpp"
 #include "study/runs/changes.hpp"
 #include "study/runs/search_trials.hpp"
 

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The fields of plan.json.
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/digest.hpp"
 #include "stakemine/study/plan.hpp"
+
+#include "input/json/json.hpp"
 
 #include <array>
 

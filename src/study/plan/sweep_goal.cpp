@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The parts of a Sweep that `least` and `most` need: the metrics of the goal, and cells that the config refuses.
 #include "stakemine/config/condition.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/study/sweep.hpp"
 
 #include "experiment/config/old_formats.hpp"
 #include "experiment/setup/listed_nodes.hpp"
+#include "input/json/json.hpp"
 #include "study/judge/useful_work.hpp"
 
 #include <algorithm>

@@ -2,7 +2,8 @@
 #include "study/runs/changes.hpp"
 
 #include "stakemine/config/changes.hpp"
-#include "stakemine/config/json.hpp"
+
+#include "input/json/json.hpp"
 
 #include <cstdlib>
 

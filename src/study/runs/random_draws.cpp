@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/runs/random_draws.hpp"
 
-#include "stakemine/config/json_writer.hpp"
-#include "stakemine/config/python_name.hpp"
 #include "stakemine/experiment/config.hpp"
+#include "stakemine/input/json_writer.hpp"
 #include "stakemine/stake/weighting.hpp"
-#include "stakemine/tasks/timing_task.hpp"
 
+#include "config/python_name.hpp"
 #include "tasks/draw_lengths.hpp"
 #include "tasks/own/own_work_task.hpp"
+#include "tasks/timing_task.hpp"
 
 #include <algorithm>
 #include <array>

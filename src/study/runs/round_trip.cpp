@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/runs/round_trip.hpp"
 
-#include "stakemine/network/regions.hpp"
+#include "network/regions.hpp"
 
 #include <algorithm>
 

@@ -5,7 +5,8 @@
 #include "stakemine/core/digest.hpp"
 #include "stakemine/experiment/judgement.hpp"
 #include "stakemine/study/study.hpp"
-#include "stakemine/tasks/loaded_data.hpp"
+
+#include "tasks/loaded_data.hpp"
 
 #include <cstdint>
 #include <optional>

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/study/limit_search.hpp"
 
-#include "stakemine/core/free_memory.hpp"
 #include "stakemine/study/journal.hpp"
 #include "stakemine/study/limits.hpp"
 
+#include "core/platform/free_memory.hpp"
 #include "study/old_formats.hpp"
 #include "study/scale/decide/decision.hpp"
 #include "study/scale/evaluate/progress.hpp"

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows what an archive writes as JSON.
-#include "stakemine/config/json.hpp"
-#include "stakemine/config/json_writer.hpp"
+#include "stakemine/input/json_writer.hpp"
 #include "stakemine/tasks/shard_code.hpp"
+
+#include "input/json/json.hpp"
 
 #include <limits>
 

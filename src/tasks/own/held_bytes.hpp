@@ -2,9 +2,8 @@
 /// The memory budget for results that wait, in serialised bytes.
 #pragma once
 
-#include "stakemine/core/free_memory.hpp"
-
 #include "core/byte_count.hpp"
+#include "core/platform/free_memory.hpp"
 
 #include <algorithm>
 #include <optional>

@@ -2,8 +2,8 @@
 /// The task "own": a user's computation on shards (stakemine/shard_work.hpp).
 #pragma once
 
-#include "stakemine/config/input_file.hpp"
-#include "stakemine/config/value.hpp"
+#include "stakemine/input/input_file.hpp"
+#include "stakemine/input/value.hpp"
 #include "stakemine/tasks/shard_code.hpp"
 #include "stakemine/tasks/task.hpp"
 

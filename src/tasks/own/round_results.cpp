@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tasks/own/round_results.hpp"
 
-#include "stakemine/core/now_ns.hpp"
-
 #include "core/out_of_memory.hpp"
 #include "core/platform/busy_time.hpp"
+#include "core/platform/now_ns.hpp"
 #include "tasks/own/users_call.hpp"
 
 #include <algorithm>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tasks/own/stand_in.hpp"
 
-#include "stakemine/config/json_writer.hpp"
 #include "stakemine/core/assert.hpp"
+#include "stakemine/input/json_writer.hpp"
 
 #include "core/byte_count.hpp"
 #include "tasks/own/users_call.hpp"

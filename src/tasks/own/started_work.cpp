@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tasks/own/started_work.hpp"
 
-#include "stakemine/config/json.hpp"
-#include "stakemine/core/nearest_name.hpp"
-
+#include "core/nearest_name.hpp"
+#include "input/json/json.hpp"
 #include "tasks/own/users_call.hpp"
 
 #include <algorithm>

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/interruption.hpp"
 
+#include "core/interruption.hpp"
 #include "core/out_of_memory.hpp"
 #include "core/printable.hpp"
 #include "protocol/books/result_merger.hpp"

@@ -3,10 +3,11 @@
 
 #include "stakemine/config/description.hpp"
 #include "stakemine/config/document.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 
+#include "config/json_file.hpp"
 #include "core/byte_count.hpp"
+#include "input/json/json.hpp"
 
 #include <algorithm>
 #include <cmath>

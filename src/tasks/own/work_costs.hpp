@@ -4,7 +4,7 @@
 #pragma once
 
 #include "stakemine/config/forward.hpp"
-#include "stakemine/config/value.hpp"
+#include "stakemine/input/value.hpp"
 #include "stakemine/protocol/shard_range.hpp"
 
 #include <cstdint>

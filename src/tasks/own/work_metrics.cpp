@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tasks/own/work_metrics.hpp"
 
-#include "stakemine/core/nearest_name.hpp"
 #include "stakemine/protocol/round_metrics.hpp"
 
+#include "core/nearest_name.hpp"
 #include "tasks/own/users_call.hpp"
 
 #include <algorithm>

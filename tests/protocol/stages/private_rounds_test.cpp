@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Rounds in which updates are clipped, noisy or hidden in a sum.
-#include "stakemine/protocol/run_outcome.hpp"
-
+#include "protocol/run_outcome.hpp"
 #include "protocol/stages/aggregate_updates.hpp"
 #include "protocol/stages/assign_work.hpp"
 #include "protocol/stages/close_collection.hpp"

@@ -2,11 +2,11 @@
 /// Runs a single stage of a round without an engine. The nodes respond in the order of the targets.
 #pragma once
 
-#include "stakemine/protocol/messages.hpp"
 #include "stakemine/protocol/population.hpp"
-#include "stakemine/protocol/round_stage.hpp"
-#include "stakemine/protocol/round_state.hpp"
 
+#include "protocol/messages.hpp"
+#include "protocol/round_stage.hpp"
+#include "protocol/round_state.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <functional>

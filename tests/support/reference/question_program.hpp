@@ -5,9 +5,9 @@
 #pragma once
 
 #include "stakemine/core/random.hpp"
-#include "stakemine/engine/event_log.hpp"
 #include "stakemine/engine/program.hpp"
 
+#include "engine/event_log.hpp"
 #include "support/reference/random_program.hpp"
 
 #include <cstdint>

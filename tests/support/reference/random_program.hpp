@@ -4,9 +4,10 @@
 #pragma once
 
 #include "stakemine/core/random.hpp"
-#include "stakemine/engine/event_log.hpp"
 #include "stakemine/engine/program.hpp"
 #include "stakemine/engine/transport.hpp"
+
+#include "engine/event_log.hpp"
 
 #include <algorithm>
 #include <cstdint>

@@ -10,11 +10,11 @@ function(stakemine_collect_tests name)
     add_dependencies(${name} ${targets})
   endforeach()
 endfunction()
-# The address sanitizer checks the first target for every change, and the second one before a release. Beside config,
-# network parses topologies and traces, and learning parses data sets.
-stakemine_collect_tests(engine_and_parser_tests core config engine network learning)
+# The address sanitizer checks the first target for every change, and the second one before a release. Beside input and
+# config, network parses topologies and traces, and learning parses data sets.
+stakemine_collect_tests(engine_and_parser_tests core input config engine network learning)
 stakemine_collect_tests(all_module_tests stake aggregation adversary consensus incentive privacy protocol statistics
-  tasks experiment stress study game report)
+  tasks experiment stress study game report job)
 add_dependencies(all_module_tests engine_and_parser_tests)
 
 include(${CMAKE_CURRENT_SOURCE_DIR}/link_tests.cmake)

@@ -33,7 +33,7 @@ function(check_program source program expected)
   endif()
 endfunction()
 
-get_filename_component(tests ${CMAKE_CURRENT_LIST_DIR} DIRECTORY)
+get_filename_component(tests ${CMAKE_CURRENT_LIST_DIR}/../.. ABSOLUTE)
 if(BUILD_TYPE OR "$ENV{STAKEMINE_ALL_CASES}" STREQUAL "1")
   set(all_cases TRUE)
 endif()

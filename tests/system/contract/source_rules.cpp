@@ -48,8 +48,17 @@ std::vector<Include> includes_of(const SourceFile& file) {
   return found;
 }
 
+// The manual names the public headers of `job` under stakemine/report.
+bool is_public_header_of_job(std::string_view path) {
+  static const std::regex pattern(R"re((include/)?stakemine/report/)re"
+                                  R"re((\w+_job|catalog|config_files|folder_diff|inspection|prediction|stored_page|whatif))re"
+                                  R"re(\.hpp)re");
+  return path.find("stakemine/report/") != std::string_view::npos && std::regex_match(path.begin(), path.end(), pattern);
+}
+
 // The module of a path: the folder below include/stakemine/ or src/, or "" for other paths.
 std::string module_of_path(std::string_view path) {
+  if (is_public_header_of_job(path)) return "job";
   for (const std::string_view prefix : {"include/stakemine/", "src/"}) {
     if (!path.starts_with(prefix)) continue;
     const std::string_view rest = path.substr(prefix.size());
@@ -62,6 +71,7 @@ std::string module_of_path(std::string_view path) {
 // The module of an included header, both for public headers ("stakemine/stake/table.hpp") and for private ones
 // ("stake/bigint.hpp").
 std::string module_of_include(std::string_view target) {
+  if (is_public_header_of_job(target)) return "job";
   if (target.starts_with("stakemine/")) target.remove_prefix(std::string_view("stakemine/").size());
   const auto slash = target.find('/');
   if (slash == std::string_view::npos) return "";
@@ -126,11 +136,12 @@ const ModuleGraph& layers() {
   static const ModuleGraph graph = [] {
     ModuleGraph made;
     made["core"] = {};
-    made["config"] = {"core"};
+    made["input"] = {"core"};
+    made["config"] = {"core", "input"};
     made["engine"] = {"core"};
-    std::set<std::string> reach = {"core", "config", "engine"};
+    std::set<std::string> reach = {"core", "input", "config", "engine"};
     for (const auto family : kFamilies) {
-      made[std::string(family)] = {"core", "config"};
+      made[std::string(family)] = {"core", "input", "config"};
       reach.insert(std::string(family));
     }
     made["protocol"] = reach;
@@ -141,6 +152,7 @@ const ModuleGraph& layers() {
     made["stress"] = made["study"];
     made["game"] = below(made["study"], {"study"});
     made["report"] = below(made["game"], {"game", "stress"});
+    made["job"] = below(made["report"], {"report"});
     return made;
   }();
   return graph;
@@ -218,25 +230,21 @@ Violations include_violations(const SourceFile& file, const ModuleGraph& declare
 Violations report_folder_violations(const std::vector<SourceFile>& files) {
   static const std::regex in_folder(R"re((?:src/)?report/(\w+)/(\w+)\.[ch]pp)re");
   static const std::regex public_header(R"re((?:include/)?stakemine/report/(\w+)\.hpp)re");
-  // These headers also define the results of studies, which answers and pages read.
-  static const std::regex with_results(R"re(\w+_report|whatif)re");
-  std::map<std::string, std::string> folder_of_header = {{"answer", "answer"}, {"hub_page", "page_data"}};
+  std::map<std::string, std::string> folder_of_header;
   std::smatch match;
   for (const SourceFile& file : files)
     if (file.path.starts_with("src/") && std::regex_match(file.path, match, in_folder))
       folder_of_header.emplace(match[2], match[1]);
   const auto folder_of = [&](const std::string& path) -> std::string {
     if (std::regex_match(path, match, in_folder)) return match[1];
-    if (!std::regex_match(path, match, public_header)) return "";
-    return std::regex_match(match.str(1), with_results) ? "results" : folder_of_header[match[1]];
+    return std::regex_match(path, match, public_header) ? folder_of_header[match[1]] : "";
   };
   Violations found;
   for (const SourceFile& file : files) {
     const std::string own = folder_of(file.path);
-    if (own.empty() || own == "job") continue;
+    if (own != "store") continue;
     for (const auto& [line, target] : includes_of(file))
-      if (const std::string other = folder_of(target);
-          other == "job" || (own == "store" && !other.empty() && other != own))
+      if (const std::string other = folder_of(target); !other.empty() && other != own)
         found.push_back(at(file, line) + own + " may not include " + target);
   }
   return found;
@@ -279,8 +287,8 @@ Violations library_violations(const SourceFile& file) {
       found.push_back(at(file, number) + name + " " + std::string(why));
     };
     if (target.starts_with("nlohmann/") && target != "nlohmann/json_fwd.hpp" &&
-        !starts_with_any(path, {"src/config/", "src/report/", "tools/"})) {
-      refuse("belongs in src/config, src/report and tools only");
+        !starts_with_any(path, {"src/input/", "tools/"})) {
+      refuse("belongs in src/input and tools only");
     } else if (starts_with_any(target, {"boost/asio", "boost/beast"}) &&
                !starts_with_any(path, {"src/engine/", "tools/"})) {
       refuse("belongs in src/engine and tools only");
@@ -362,9 +370,9 @@ Violations guard_violations(const SourceFile& file) {
        "removes or overwrites a file (use RunDirectory or StudyDirectory, which ask report/store/replacing.hpp)"},
       {{"Directory"},
        std::regex(R"re(\bStudyDirectory\b[ \w]*[({][^)}]|make_unique<RunDirectory>|\bRunDirectory \w+[({])re"),
-       {"include/", "src/report/store/", "src/report/job/study_session.cpp", "src/report/job/run_place.cpp",
-        "src/report/job/stress_job.cpp",
-        "src/report/job/stored_page.cpp"},  // It joins the parts of a sweep, whose folder was checked when they ran.
+       {"include/", "src/report/store/", "src/job/study_session.cpp", "src/job/run_place.cpp",
+        "src/job/stress_job.cpp",
+        "src/job/stored_page.cpp"},  // It joins the parts of a sweep, whose folder was checked when they ran.
        "takes a folder without a check of its inputs (use StudySession or place_run)"},
       {{"::write", "dprintf", "open(", "stdio", "/dev/", "rdbuf", "\\x1", "\\033"},
        std::regex(R"re([^\w>]::write\(|\b(dprintf|fdopen|freopen|sync_with_stdio)\(|/dev/(tty|std(out|err))|)re"
@@ -423,8 +431,8 @@ std::vector<SourceFile> read_sources(const std::filesystem::path& root) {
     for (auto entry = fs::recursive_directory_iterator(root / top); entry != fs::recursive_directory_iterator();
          ++entry) {
       const auto name = entry->path().filename();
-      if (name == "node_modules" || name == "corpus" || name == "folders")
-        entry.disable_recursion_pending();  // the corpus contains arbitrary bytes; releases wrote the folders
+      if (name == "node_modules" || name == "corpus")
+        entry.disable_recursion_pending();  // the corpus contains arbitrary bytes
       const bool is_wanted = extensions.contains(entry->path().extension().string()) || name == "CMakeLists.txt";
       if (!entry->is_regular_file() || !is_wanted) continue;
       std::ifstream stream(entry->path(), std::ios::binary);

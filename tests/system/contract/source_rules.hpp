@@ -41,8 +41,8 @@ using Violations = std::vector<std::string>;
 /// dependencies.
 [[nodiscard]] Violations include_violations(const SourceFile& file, const ModuleGraph& declared);
 
-/// Finds includes against the direction of the subfolders of src/report: `store` uses no other one, and no other one
-/// uses `job`. A public header belongs to the subfolder that has a source of its name.
+/// Finds includes against the direction of the subfolders of src/report: `store` uses no other one.
+/// A public header belongs to the subfolder that has a source of its name.
 [[nodiscard]] Violations report_folder_violations(const std::vector<SourceFile>& files);
 /// The same for src/study, whose layers are `batch`, `runs`, `judge`, and the two searches `plan` and `scale`. It also
 /// finds wording that includes a search, a ruling outside the judge, and a record that is decoded outside `runs`.

@@ -122,7 +122,7 @@ TEST(IncludeRule, RefusesForbiddenModules) {
   const auto beside_the_sources = file("src/network/a.cpp", "  #  include <engine/lp.hpp>\n");
   EXPECT_THAT(include_violations(beside_the_sources, kDeclared),
               ElementsAre("src/network/a.cpp:2: network may not include engine"));
-  const auto engine = file("src/engine/a.cpp", "\n#include \"stakemine/config/json.hpp\"\n");
+  const auto engine = file("src/engine/a.cpp", "\n#include \"input/json/json.hpp\"\n");
   EXPECT_THAT(include_violations(engine, kDeclared), ElementsAre("src/engine/a.cpp:3: engine may not include config"));
   const auto unknown = file("src/utils/a.cpp", "");
   EXPECT_THAT(include_violations(unknown, kDeclared),
@@ -130,7 +130,7 @@ TEST(IncludeRule, RefusesForbiddenModules) {
 }
 
 TEST(IncludeRule, RefusesUndeclaredModules) {
-  const auto source = file("src/network/a.cpp", "#include \"stakemine/config/json.hpp\"\n");
+  const auto source = file("src/network/a.cpp", "#include \"input/json/json.hpp\"\n");
   EXPECT_THAT(include_violations(source, kDeclared),
               ElementsAre("src/network/a.cpp:2: network includes config, which its CMakeLists.txt does not declare"));
 }
@@ -142,16 +142,22 @@ TEST(IncludeRule, IgnoresTestsAndTools) {
               IsEmpty());
 }
 
+TEST(IncludeRule, KnowsThePublicHeadersOfJob) {
+  EXPECT_THAT(include_violations(file("src/report/a.cpp", "#include \"stakemine/report/run_job.hpp\"\n"), layers()),
+              ElementsAre("src/report/a.cpp:2: report may not include job"));
+  EXPECT_THAT(include_violations(file("include/stakemine/report/a_job.hpp", "#include \"job/b.hpp\"\n"), layers()),
+              IsEmpty());
+}
+
 TEST(ReportFolderRule, RefusesIncludesAgainstTheDirection) {
   const auto violations = [](const std::string& path, const std::string& header) {
-    return report_folder_violations({file("src/report/text/wording.cpp", ""), file("src/report/job/run_job.cpp", ""),
+    return report_folder_violations({file("src/report/text/wording.cpp", ""),
                                      file(path, "#include \"" + header + "\"\n")});
   };
-  EXPECT_THAT(violations("src/report/store/a.cpp", "stakemine/report/wording.hpp"),
-              ElementsAre("src/report/store/a.cpp:2: store may not include stakemine/report/wording.hpp"));
+  EXPECT_THAT(violations("src/report/store/a.cpp", "report/text/wording.hpp"),
+              ElementsAre("src/report/store/a.cpp:2: store may not include report/text/wording.hpp"));
   EXPECT_EQ(violations("src/report/store/a.cpp", "report/page_data/b.hpp").size(), 1U);
-  EXPECT_EQ(violations("src/report/answer/a.cpp", "stakemine/report/run_job.hpp").size(), 1U);
-  EXPECT_THAT(violations("src/report/job/a.cpp", "stakemine/report/wording.hpp"), IsEmpty());
+  EXPECT_THAT(violations("src/report/results/a.cpp", "report/text/wording.hpp"), IsEmpty());
   EXPECT_THAT(violations("src/report/text/a.cpp", "report/store/b.hpp"), IsEmpty());
 }
 
@@ -174,7 +180,7 @@ TEST(LibraryRule, AllowsEachLibraryOnlyInItsModules) {
   const auto violations = [](const std::string& path, const std::string& header) {
     return library_violations(file(path, "#include <" + header + ">\n")).size();
   };
-  EXPECT_EQ(violations("src/config/a.cpp", "nlohmann/json.hpp"), 0U);
+  EXPECT_EQ(violations("src/input/a.cpp", "nlohmann/json.hpp"), 0U);
   EXPECT_EQ(violations("tools/stakemine/a.cpp", "nlohmann/json.hpp"), 0U);
   EXPECT_EQ(violations("include/stakemine/config/a.hpp", "nlohmann/json_fwd.hpp"), 0U);
   EXPECT_EQ(violations("include/stakemine/config/a.hpp", "nlohmann/json.hpp"), 1U);
@@ -253,9 +259,9 @@ TEST(GuardRule, RefusesWaysAroundTheThreePlaces) {
        {"fs::remove_all(folder);", " ::unlink(name);", "std::ofstream out{file};", "StudyDirectory folder{out, start};",
         " ::write(2, text, size);", R"(fmt::format("\x1b[1m{}", name);)", R"(fmt::format("add --out {} to it", out);)",
         R"(fmt::format("stakemine report {}\n", out);)", R"(advice += " --set " + change;)"})
-    for (const auto* path : {"src/report/job/a.cpp", "tools/stakemine/a.cpp"})
+    for (const auto* path : {"src/job/a.cpp", "tools/stakemine/a.cpp"})
       EXPECT_EQ(violations(path, line), 1U) << line;
-  EXPECT_EQ(violations("src/report/job/a.cpp", "std::cerr << name;"), 1U);
+  EXPECT_EQ(violations("src/job/a.cpp", "std::cerr << name;"), 1U);
   for (const auto* line : {"std::cerr << name;", R"(fmt::format("--set {}: no such element", pointer);)",
                            "std::remove(names.begin(), names.end(), name);", "directory.write(name, content);"})
     EXPECT_EQ(violations("tools/stakemine/a.cpp", line), 0U) << line;

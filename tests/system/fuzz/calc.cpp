@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/calc/calc.hpp"
 
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 
+#include "input/json/json.hpp"
 #include "system/fuzz/targets.hpp"
 
 #include <algorithm>

@@ -2,9 +2,9 @@
 #include "stakemine/core/archive.hpp"
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/experiment/checkpoints.hpp"
 #include "stakemine/protocol/round_record.hpp"
 
+#include "experiment/run/checkpoints.hpp"
 #include "system/fuzz/targets.hpp"
 
 #include <cstdint>

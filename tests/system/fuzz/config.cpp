@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/experiment/config.hpp"
 
-#include "stakemine/config/json_writer.hpp"
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/input/json_writer.hpp"
 
 #include "system/fuzz/targets.hpp"
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/config/csv.hpp"
+#include "input/table/csv.hpp"
 
-#include "stakemine/config/csv_parts.hpp"
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
 
+#include "input/table/csv_parts.hpp"
 #include "system/fuzz/memory_file.hpp"
 #include "system/fuzz/targets.hpp"
 

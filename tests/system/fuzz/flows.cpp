@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/assert.hpp"
-#include "stakemine/network/fluid_system.hpp"
 
+#include "network/fluid_system.hpp"
 #include "support/reference/fluid_reference.hpp"
 #include "system/fuzz/choices.hpp"
 #include "system/fuzz/targets.hpp"

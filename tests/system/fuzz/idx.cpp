@@ -2,7 +2,7 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
 
-#include "learning/data/idx_file.hpp"
+#include "input/text/idx_file.hpp"
 #include "system/fuzz/memory_file.hpp"
 #include "system/fuzz/targets.hpp"
 
@@ -16,7 +16,7 @@ namespace stakemine::fuzz {
 void idx(Bytes bytes) {
   const MemoryFile file{bytes};
   try {
-    learning::IdxFile numbers{file.path()};
+    config::IdxFile numbers{file.path()};
     std::array<double, 256> buffer{};
     for (std::size_t left = numbers.items() * numbers.numbers_per_item(); left > 0;) {
       const auto part = std::span{buffer}.first(std::min(left, buffer.size()));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/config/json.hpp"
+#include "input/json/json.hpp"
 
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "config/table/json_table.hpp"
+#include "input/table/json_table.hpp"
 
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/learning/libsvm_source.hpp"
 
+#include "learning/data/libsvm_source.hpp"
 #include "support/dense_features.hpp"
 #include "system/fuzz/memory_file.hpp"
 #include "system/fuzz/targets.hpp"

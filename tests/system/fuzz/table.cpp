@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/config/csv_parts.hpp"
-#include "stakemine/config/table_reader.hpp"
-#include "stakemine/config/table_units.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/learning/csv_proposal.hpp"
 
+#include "input/table/csv_parts.hpp"
+#include "input/table/table_reader.hpp"
+#include "input/table/table_units.hpp"
 #include "system/fuzz/memory_file.hpp"
 #include "system/fuzz/targets.hpp"
 

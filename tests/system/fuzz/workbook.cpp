@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Changed bytes of a zip archive nearly always fail its checksum. So the input is the XML, which is packed here.
-#include "stakemine/config/table_reader.hpp"
 #include "stakemine/core/error.hpp"
 
-#include "config/packed_bytes.hpp"
+#include "input/packed_bytes.hpp"
+#include "input/table/table_reader.hpp"
 #include "system/fuzz/memory_file.hpp"
 #include "system/fuzz/targets.hpp"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Holds the answers to random configs against simulations: every advice replays, `scale` finds a limit that was planted
 // in a random field, and summaries obey their laws. A failure prints its config.
-#include "stakemine/config/units.hpp"
+#include "stakemine/input/units.hpp"
 
 #include "support/few_cases.hpp"
 #include "support/program.hpp"

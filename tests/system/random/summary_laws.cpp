@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "system/random/summary_laws.hpp"
 
-#include "stakemine/config/units.hpp"
+#include "stakemine/input/units.hpp"
 #include "stakemine/statistics/statistics.hpp"
 
 #include "support/program.hpp"

@@ -8,6 +8,7 @@ if(NOT TARGET stakemine_mpi)
   return()
 endif()
 add_executable(allreduce_control allreduce_control.cpp)
+target_include_directories(allreduce_control PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_link_libraries(allreduce_control PRIVATE stakemine::core MPI::MPI_CXX)
 
 set(ranks_test python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ranks_test.py $<TARGET_FILE:stakemine> $<TARGET_FILE:allreduce_control>)

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // A control for ranks_test.py. Prints the digests of the sum of 100 updates: over the fixed tree, and by MPI_Allreduce.
-#include "stakemine/core/branched_sum.hpp"
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/random.hpp"
 #include "stakemine/core/ranks.hpp"
-#include "stakemine/core/tree_sum.hpp"
+
+#include "core/branched_sum.hpp"
+#include "core/tree_sum.hpp"
 
 #include <iostream>
 

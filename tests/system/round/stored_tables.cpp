@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "system/round/stored_tables.hpp"
 
-#include "stakemine/config/csv.hpp"
-
+#include "input/table/csv.hpp"
 #include "support/program.hpp"
 
 #include <algorithm>

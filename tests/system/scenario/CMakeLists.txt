@@ -21,7 +21,7 @@ stakemine_test(NAME whole_runs_test
   SOURCES attack_report_test.cpp byzantine_digits_test.cpp learning_scenario_test.cpp local_steps_test.cpp
           model_families_test.cpp resume_test.cpp robust_learning_test.cpp shipped_configs_test.cpp
           faults_test.cpp plan_test.cpp
-  LIBRARIES stakemine::report stakemine::stress stakemine_test_program fmt::fmt nlohmann_json::nlohmann_json)
+  LIBRARIES stakemine::job stakemine::stress stakemine_test_program fmt::fmt nlohmann_json::nlohmann_json)
 if(NOT STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the program.
   set(incentives_laws python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/incentives_laws_test.py $<TARGET_FILE:stakemine>)
   add_test(NAME Incentives.Laws COMMAND ${incentives_laws})

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Whole runs with faults: their counts, their models, and their independence of the number of threads.
 #include "stakemine/core/error.hpp"
-#include "stakemine/engine/event_log.hpp"
 #include "stakemine/experiment/simulate.hpp"
-#include "stakemine/protocol/messages.hpp"
 
+#include "engine/event_log.hpp"
+#include "protocol/messages.hpp"
 #include "stress/delivery_record.hpp"
 #include "support/few_cases.hpp"
 

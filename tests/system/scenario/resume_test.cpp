@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Every shipped config with few rounds: if it is stopped after any round, or within one, and resumed, it must give the
 // same result bit for bit.
-#include "stakemine/core/interruption.hpp"
-#include "stakemine/experiment/checkpoints.hpp"
 #include "stakemine/experiment/simulate.hpp"
-#include "stakemine/report/tables.hpp"
 
+#include "core/interruption.hpp"
+#include "experiment/run/checkpoints.hpp"
 #include "experiment/run/simulate_as_is.hpp"
+#include "report/store/tables.hpp"
 #include "support/few_cases.hpp"
 #include "support/program.hpp"
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Every shipped config with 5 rounds in virtual time must give the same digest with 1, 2, 3 and 8 threads and for any
 // size of a logical process. A failure names the first event that differs.
-#include "stakemine/config/json_writer.hpp"
-#include "stakemine/engine/event_log.hpp"
 #include "stakemine/experiment/simulate.hpp"
+#include "stakemine/input/json_writer.hpp"
 #include "stakemine/report/metrics.hpp"
-#include "stakemine/report/result_figures.hpp"
-#include "stakemine/report/tables.hpp"
 
+#include "engine/event_log.hpp"
+#include "report/store/result_figures.hpp"
+#include "report/store/tables.hpp"
 #include "support/few_cases.hpp"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Two jobs on the engine's threads write to the same variable. ThreadSanitizer must report this once, and nothing else.
-#include "stakemine/engine/workers.hpp"
+#include "engine/workers.hpp"
 
 #include <barrier>
 #include <cstdio>

@@ -2,7 +2,7 @@
 # Compares the network model with real sockets. Needs root (for a network namespace and tc); otherwise it is skipped with a message.
 find_package(Threads REQUIRED)
 add_executable(loopback_validation loopback_validation.cpp shaped_loopback.cpp)
-target_include_directories(loopback_validation PRIVATE ${PROJECT_SOURCE_DIR}/tests)
+target_include_directories(loopback_validation PRIVATE ${PROJECT_SOURCE_DIR}/tests ${PROJECT_SOURCE_DIR}/src)
 target_link_libraries(loopback_validation PRIVATE stakemine::options stakemine_test_options stakemine::network Boost::headers Threads::Threads fmt::fmt)
 add_test(NAME loopback_validation COMMAND loopback_validation)
 set_tests_properties(loopback_validation PROPERTIES LABELS validation SKIP_RETURN_CODE 77 RUN_SERIAL TRUE TIMEOUT 120)

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compares the star with real sockets: the duration of transfers that share one link, measured and simulated. Times are
 // not asserted, because other processes may disturb them; the test only checks that every transfer completes.
-#include "stakemine/network/star.hpp"
-
+#include "network/star.hpp"
 #include "system/validation/shaped_loopback.hpp"
 
 #include <algorithm>

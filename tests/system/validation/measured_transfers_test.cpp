@@ -10,9 +10,10 @@
 //
 // The kinds of "sockets" are plain transfers on an idle machine, measured with the functions of real_transfers.py. A
 // sampled miner worked for 0.05 s and then rested for 3 s; it is written as one of so many miners that rest as long.
-#include "stakemine/config/table_reader.hpp"
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/statistics/statistics.hpp"
+
+#include "input/table/table_reader.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/calc/aggregate.hpp"
 
-#include "stakemine/aggregation/rules.hpp"
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/tree_sum.hpp"
+
+#include "aggregation/rule/rules.hpp"
+#include "core/tree_sum.hpp"
 
 #include <fmt/core.h>
 

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/adversary/behaviors.hpp"
 #include "stakemine/calc/aggregate.hpp"
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/error.hpp"
+
+#include "adversary/behavior/behaviors.hpp"
 
 #include <algorithm>
 #include <cmath>

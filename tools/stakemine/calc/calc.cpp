@@ -2,9 +2,9 @@
 #include "stakemine/calc/calc.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/nearest_name.hpp"
 
 #include "core/did_you_mean.hpp"
+#include "core/nearest_name.hpp"
 
 #include <array>
 #include <limits>

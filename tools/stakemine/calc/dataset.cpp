@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/calc/calc.hpp"
 #include "stakemine/config/description.hpp"
-#include "stakemine/learning/make_classification.hpp"
 #include "stakemine/learning/train_test_split.hpp"
+
+#include "learning/data/make_classification.hpp"
 
 #include <fmt/core.h>
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/calc/flows_request.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/nearest_name.hpp"
-#include "stakemine/network/fluid_simulation.hpp"
 
 #include "core/did_you_mean.hpp"
+#include "core/nearest_name.hpp"
+#include "network/fluid_simulation.hpp"
 
 #include <functional>
 #include <limits>

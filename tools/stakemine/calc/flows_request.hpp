@@ -3,7 +3,8 @@
 #pragma once
 
 #include "stakemine/calc/calc.hpp"
-#include "stakemine/network/platform.hpp"
+
+#include "network/platform.hpp"
 
 #include <optional>
 #include <string>

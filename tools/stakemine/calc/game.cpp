@@ -4,8 +4,9 @@
 #include "stakemine/calc/calc.hpp"
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/nearest_name.hpp"
 #include "stakemine/statistics/paired_gain.hpp"
+
+#include "core/nearest_name.hpp"
 
 #include <algorithm>
 #include <array>

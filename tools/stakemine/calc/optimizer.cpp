@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/calc/calc.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/learning/federated_averaging.hpp"
 #include "stakemine/learning/local_optimizer.hpp"
+
+#include "learning/training/federated_averaging.hpp"
 
 #include <optional>
 

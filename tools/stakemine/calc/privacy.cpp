@@ -2,9 +2,10 @@
 #include "stakemine/calc/calc.hpp"
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/learning/participation_rates.hpp"
-#include "stakemine/privacy/accounting.hpp"
 #include "stakemine/privacy/secure_sum.hpp"
+
+#include "learning/training/participation_rates.hpp"
+#include "privacy/accounting.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/incentive/value.hpp"
+#include "incentive/value/value.hpp"
 
 #include "stakemine/calc/calc.hpp"
 #include "stakemine/config/description.hpp"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/hub/http.hpp"
 
-#include "stakemine/config/json.hpp"
+#include "input/json/json.hpp"
 
 #include <algorithm>
 #include <charconv>

@@ -2,18 +2,18 @@
 #include "stakemine/hub/hub.hpp"
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/config/shipped_configs.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/platform.hpp"
-#include "stakemine/engine/workers.hpp"
 #include "stakemine/experiment/config.hpp"
 #include "stakemine/hub/table_rows.hpp"
-#include "stakemine/report/hub_page.hpp"
-#include "stakemine/report/json_members.hpp"
 #include "stakemine/report/whatif.hpp"
 
+#include "core/platform/platform.hpp"
+#include "engine/workers.hpp"
 #include "experiment/config/old_formats.hpp"
+#include "input/json/json.hpp"
+#include "report/page_data/hub_page.hpp"
+#include "report/store/json_members.hpp"
 
 #include <algorithm>
 #include <charconv>

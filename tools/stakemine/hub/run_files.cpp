@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/hub/run_files.hpp"
 
-#include "stakemine/config/csv.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/platform.hpp"
-#include "stakemine/engine/workers.hpp"
 #include "stakemine/hub/table_rows.hpp"
+
+#include "core/platform/platform.hpp"
+#include "engine/workers.hpp"
+#include "input/json/json.hpp"
+#include "input/table/csv.hpp"
 
 #include <algorithm>
 #include <functional>

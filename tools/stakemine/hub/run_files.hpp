@@ -2,7 +2,7 @@
 /// Reads the run directories in the hub's folder. They may come from other people: nothing outside is ever opened.
 #pragma once
 
-#include "stakemine/config/json_writer.hpp"
+#include "stakemine/input/json_writer.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -2,13 +2,14 @@
 #include "stakemine/hub/simulations.hpp"
 
 #include "stakemine/config/document.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/owned_folder.hpp"
 #include "stakemine/report/closing_summary.hpp"
-#include "stakemine/report/json_members.hpp"
 #include "stakemine/report/run_job.hpp"
 #include "stakemine/report/whatif.hpp"
+
+#include "input/json/json.hpp"
+#include "report/store/json_members.hpp"
 
 #include <algorithm>
 #include <chrono>

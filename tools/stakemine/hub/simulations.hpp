@@ -2,8 +2,8 @@
 /// The simulations that the hub runs: short ones that answer a question, and kept ones that write run directories.
 #pragma once
 
-#include "stakemine/config/value.hpp"
 #include "stakemine/hub/run_files.hpp"
+#include "stakemine/input/value.hpp"
 
 #include <cstdint>
 #include <filesystem>

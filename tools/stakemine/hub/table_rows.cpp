@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/hub/table_rows.hpp"
 
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/experiment/judgement.hpp"
 #include "stakemine/hub/run_files.hpp"
-#include "stakemine/report/result_figures.hpp"
-#include "stakemine/report/result_members.hpp"
 #include "stakemine/report/study_directory.hpp"
 
 #include "experiment/summary/key_figures.hpp"
+#include "input/json/json.hpp"
+#include "report/store/result_figures.hpp"
+#include "report/store/result_members.hpp"
 
 #include <algorithm>
 #include <array>

@@ -2,7 +2,7 @@
 /// Says what the hub's table shows of a run's result, and of a study.
 #pragma once
 
-#include "stakemine/config/value.hpp"
+#include "stakemine/input/value.hpp"
 
 #include <filesystem>
 #include <string>

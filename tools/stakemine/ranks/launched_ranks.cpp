@@ -5,9 +5,10 @@
 #include "stakemine/commands.hpp"
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/free_memory.hpp"
-#include "stakemine/core/interruption.hpp"
-#include "stakemine/core/platform.hpp"
+
+#include "core/interruption.hpp"
+#include "core/platform/free_memory.hpp"
+#include "core/platform/platform.hpp"
 
 #include <algorithm>
 #include <chrono>

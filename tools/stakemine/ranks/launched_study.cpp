@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/ranks/launched_study.hpp"
 
-#include "stakemine/engine/signals.hpp"
 #include "stakemine/ranks/launched_ranks.hpp"
 #include "stakemine/terminal.hpp"
+
+#include "engine/signals.hpp"
 
 #include <cstdio>
 #include <stop_token>

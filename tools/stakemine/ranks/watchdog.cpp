@@ -4,7 +4,8 @@
 #include "stakemine/commands.hpp"
 #include "stakemine/core/archive.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/interruption.hpp"
+
+#include "core/interruption.hpp"
 
 #include <thread>
 

@@ -3,8 +3,9 @@
 /// compute. If one falls silent, the processes end with one line and status 1.
 #pragma once
 
-#include "stakemine/engine/ticker.hpp"
 #include "stakemine/ranks/message_port.hpp"
+
+#include "engine/ticker.hpp"
 
 #include <exception>
 #include <mutex>

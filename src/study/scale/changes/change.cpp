@@ -4,8 +4,8 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/study/limits.hpp"
 
-#include "config/known_units.hpp"
 #include "core/input_transcript.hpp"
+#include "input/text/known_units.hpp"
 #include "study/judge/time_limits.hpp"
 #include "study/scale/changes/relief_finder.hpp"
 #include "study/scale/changes/scaled_values.hpp"

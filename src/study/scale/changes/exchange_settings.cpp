@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lists the settings that change how results travel: servers, shared links, trees, rings and compression.
 #include "stakemine/config/description.hpp"
-#include "stakemine/network/tree.hpp"
-#include "stakemine/tasks/timing_task.hpp"
 
 #include "experiment/config/defaults.hpp"
+#include "network/tree/tree.hpp"
 #include "study/judge/score.hpp"
 #include "study/scale/changes/graph_changes.hpp"
 #include "study/scale/changes/scaled_values.hpp"
 #include "study/scale/changes/setting_values.hpp"
+#include "tasks/timing_task.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/scale/changes/graph_changes.hpp"
 
-#include "stakemine/config/cell_text.hpp"
-#include "stakemine/network/regions.hpp"
-
+#include "input/text/cell_text.hpp"
 #include "network/readers/whole_graph.hpp"
+#include "network/regions.hpp"
 
 #include <algorithm>
 #include <memory>

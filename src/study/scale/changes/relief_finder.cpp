@@ -3,14 +3,14 @@
 #include "study/scale/changes/relief_finder.hpp"
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/distributions.hpp"
-#include "stakemine/config/json_writer.hpp"
 #include "stakemine/core/random.hpp"
-#include "stakemine/network/region_matrix.hpp"
+#include "stakemine/input/json_writer.hpp"
 #include "stakemine/statistics/statistics.hpp"
 
+#include "config/distributions.hpp"
 #include "config/unlisted_choices.hpp"
 #include "experiment/config/network_defaults.hpp"
+#include "network/readers/region_matrix.hpp"
 #include "study/scale/changes/change.hpp"
 #include "study/scale/changes/graph_changes.hpp"
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "stakemine/config/relief.hpp"
-#include "stakemine/config/value.hpp"
+#include "stakemine/input/value.hpp"
 
 namespace stakemine::study {
 

@@ -2,9 +2,9 @@
 #include "study/scale/changes/scaled_values.hpp"
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/distributions.hpp"
 
-#include "config/known_units.hpp"
+#include "config/distributions.hpp"
+#include "input/text/known_units.hpp"
 
 namespace stakemine::study {
 namespace {

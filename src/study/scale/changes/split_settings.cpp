@@ -3,16 +3,16 @@
 #include "study/scale/changes/split_settings.hpp"
 
 #include "stakemine/core/assert.hpp"
-#include "stakemine/learning/federated_averaging.hpp"
-#include "stakemine/stake/apportionment_rules.hpp"
 #include "stakemine/stake/weighting.hpp"
 #include "stakemine/study/limits.hpp"
 #include "stakemine/tasks/task.hpp"
-#include "stakemine/tasks/timing_task.hpp"
 
+#include "learning/training/federated_averaging.hpp"
+#include "stake/allocation/apportionment_rules.hpp"
 #include "study/scale/changes/scaled_values.hpp"
 #include "study/scale/changes/setting_values.hpp"
 #include "tasks/draw_lengths.hpp"
+#include "tasks/timing_task.hpp"
 
 #include <algorithm>
 #include <array>

@@ -2,10 +2,10 @@
 #include "study/scale/decide/decision.hpp"
 
 #include "stakemine/core/assert.hpp"
-#include "stakemine/network/graph.hpp"
-#include "stakemine/network/regions.hpp"
-#include "stakemine/network/star.hpp"
 
+#include "network/graph.hpp"
+#include "network/regions.hpp"
+#include "network/star.hpp"
 #include "study/judge/figure_estimate.hpp"
 #include "study/judge/run_length.hpp"
 #include "study/runs/random_draws.hpp"

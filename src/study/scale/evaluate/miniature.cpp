@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/scale/evaluate/miniature.hpp"
 
-#include "stakemine/network/graph.hpp"
-#include "stakemine/network/regions.hpp"
-#include "stakemine/network/star.hpp"
-#include "stakemine/network/tree.hpp"
 #include "stakemine/study/limit_search.hpp"
 #include "stakemine/tasks/task.hpp"
 
 #include "experiment/setup/listed_nodes.hpp"
+#include "network/graph.hpp"
+#include "network/regions.hpp"
+#include "network/star.hpp"
+#include "network/tree/tree.hpp"
 #include "study/judge/run_length.hpp"
 #include "study/runs/random_draws.hpp"
 #include "tasks/draw_lengths.hpp"
