@@ -7,6 +7,7 @@
 ///       send it to its targets; each node calls stage.respond(round, target)
 ///       request = stage.on_responses(round, responses)
 ///
+/// A stage with several requests writes this loop itself, as a coroutine (coroutine_stage.hpp).
 /// src/protocol/build_pipeline.cpp has the list of stages; round_state.hpp has the data that they share.
 #pragma once
 

@@ -52,9 +52,33 @@ CommitAggregate::CommitAggregate(RunParts& parts)
       options_(*parts.setup.consensus->vote_options()),
       rotation_(validators_.size()) {}
 
-std::optional<Request> CommitAggregate::begin(RoundState& round, engine::Context& context) {
+StageSteps CommitAggregate::run(RoundState& round) {
+  begin_vote(round);
+  while (!round_vote_.committed && may_attempt()) {
+    begin_attempt();
+    const engine::Responses proposal = co_await send(make_request(Phase::propose));
+    take_votes(round, proposal);
+    if (proposal.count == 0) continue;
+    votes_.proposal = votes_.ballots[votes_.proposer];
+
+    const engine::Responses prevotes = co_await send(make_request(Phase::prevote));
+    take_votes(round, prevotes);
+    const engine::Responses precommits = co_await send(make_request(Phase::precommit));
+    take_votes(round, precommits);
+    if (!has_quorum()) continue;
+
+    // The coordinator sees the same votes as half 0.
+    if (votes_.tallies[0]->quorum()) round_vote_.committed = *votes_.tallies[0]->quorum();
+    co_await send(make_request(Phase::commit));
+    if (!round_vote_.committed) round_vote_.latency_s = seconds(now() - round_vote_.began);
+    observe_safety(round.number);
+  }
+  finish(round);
+}
+
+void CommitAggregate::begin_vote(const RoundState& round) {
   round_vote_ = {};
-  round_vote_.began = led_ != nullptr ? led_->proposed : context.now();
+  round_vote_.began = led_ != nullptr ? led_->proposed : now();
   electorate_.stakes = parts_.voting_stakes(round);
   STAKEMINE_ASSERT(electorate_.stakes.size() == validators_.size(), "one stake for each validator");
   round_vote_.digest = hash_numbers(round.aggregate.result) ^ round.number;
@@ -67,21 +91,18 @@ std::optional<Request> CommitAggregate::begin(RoundState& round, engine::Context
   electorate_.members.clear();
   for (std::uint32_t validator = 0; validator < validators_.size(); ++validator)
     if (electorate_.stakes[validator] > 0) electorate_.members.push_back(validator);
-  if (!electorate_.members.empty()) return attempt(round, context.now());
-  finish(round);
-  return std::nullopt;
 }
 
-std::optional<Request> CommitAggregate::attempt(RoundState& round, VirtualTime now) {
-  if (round_vote_.attempts == options_.attempts || (led_ != nullptr && !led_->may_vote(round_vote_.attempts, now))) {
-    finish(round);
-    return std::nullopt;
-  }
+bool CommitAggregate::may_attempt() const {
+  if (electorate_.members.empty() || round_vote_.attempts == options_.attempts) return false;
+  return led_ == nullptr || led_->may_vote(round_vote_.attempts, now());
+}
+
+void CommitAggregate::begin_attempt() {
   ++round_vote_.attempts;
   ++totals_.attempts;
   votes_.proposer = led_ != nullptr ? *led_->leader : rotation_.next(electorate_.stakes);
   votes_.proof = 0;
-  return make_request(Phase::propose);
 }
 
 Request CommitAggregate::make_request(Phase phase) {
@@ -202,32 +223,10 @@ bool CommitAggregate::has_quorum() const {
       votes_.tallies, [](const auto& tally) { return tally->quorum().has_value() && tally->quorum()->has_value(); });
 }
 
-std::optional<Request> CommitAggregate::on_responses(RoundState& round, const engine::Responses& responses,
-                                                     engine::Context& context) {
-  if (!round_vote_.committed) round_vote_.latency_s = seconds(context.now() - round_vote_.began);
-  if (votes_.phase == Phase::commit) {
-    observe_safety(round.number);
-    if (!round_vote_.committed) return attempt(round, context.now());
-    finish(round);
-    return std::nullopt;
-  }
-  note_absences(Wait::of(round.request, round.request_sent, context.now()), round.request.timeout.value(), responses);
+void CommitAggregate::take_votes(const RoundState& round, const engine::Responses& responses) {
+  round_vote_.latency_s = seconds(now() - round_vote_.began);
+  note_absences(Wait::of(round.request, round.request_sent, now()), round.request.timeout.value(), responses);
   count_votes(responses);
-  switch (votes_.phase) {
-    case Phase::propose:
-      if (responses.count == 0) return attempt(round, context.now());
-      votes_.proposal = votes_.ballots[votes_.proposer];
-      return make_request(Phase::prevote);
-    case Phase::prevote:
-      return make_request(Phase::precommit);
-    case Phase::precommit:
-    case Phase::commit:
-      break;
-  }
-  if (!has_quorum()) return attempt(round, context.now());
-  // The coordinator sees the same votes as half 0.
-  if (votes_.tallies[0]->quorum()) round_vote_.committed = *votes_.tallies[0]->quorum();
-  return make_request(Phase::commit);
 }
 
 // Reports the digests that honest validators have committed, even if their last message did not reach the coordinator.

@@ -11,7 +11,7 @@
 #include "consensus/quorum.hpp"
 #include "consensus/safety.hpp"
 #include "consensus/voter.hpp"
-#include "protocol/round_stage.hpp"
+#include "protocol/coroutine_stage.hpp"
 #include "protocol/run_outcome.hpp"
 #include "protocol/run_parts.hpp"
 
@@ -23,7 +23,7 @@
 
 namespace stakemine::protocol {
 
-class CommitAggregate final : public RoundStage, private engine::WaitCondition {
+class CommitAggregate final : public CoroutineStage, private engine::WaitCondition {
  public:
   static constexpr Metric kMetrics[] = {
       {"commit_attempts", "proposers", Combine::sum, MetricGroup::votes},
@@ -34,9 +34,6 @@ class CommitAggregate final : public RoundStage, private engine::WaitCondition {
   explicit CommitAggregate(RunParts& parts);
 
   [[nodiscard]] std::string_view name() const override { return "commit_aggregate"; }
-  std::optional<Request> begin(RoundState& round, engine::Context& context) override;
-  std::optional<Request> on_responses(RoundState& round, const engine::Responses& responses,
-                                      engine::Context& context) override;
   std::optional<Duration> respond(RoundState& round, std::size_t target, VirtualTime now) override;
   void serialize(Archive& archive) override { archive(rotation_, observer_, request_, totals_); }
   void report(const RoundState& round, RunOutcome& outcome) const override;
@@ -50,7 +47,10 @@ class CommitAggregate final : public RoundStage, private engine::WaitCondition {
   /// another towards the other half. So each vote has two values, one for each half; honest votes have equal values.
   using BallotPair = std::array<consensus::Ballot, 2>;
 
-  [[nodiscard]] std::optional<Request> attempt(RoundState& round, VirtualTime now);
+  StageSteps run(RoundState& round) override;
+  void begin_vote(const RoundState& round);
+  [[nodiscard]] bool may_attempt() const;
+  void begin_attempt();
   [[nodiscard]] Request make_request(Phase phase);
   [[nodiscard]] bool is_met_by(std::uint64_t index) override;
   [[nodiscard]] std::uint32_t validator_of(std::size_t target) const {
@@ -58,6 +58,7 @@ class CommitAggregate final : public RoundStage, private engine::WaitCondition {
   }
   /// The vote of an honest validator in the current phase.
   [[nodiscard]] consensus::Ballot vote(std::uint32_t validator);
+  void take_votes(const RoundState& round, const engine::Responses& responses);
   void note_absences(Wait wait, Duration timeout, const engine::Responses& responses);
   void count_votes(const engine::Responses& responses);
   [[nodiscard]] bool has_quorum() const;

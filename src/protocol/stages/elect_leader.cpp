@@ -18,20 +18,55 @@ ElectLeader::ElectLeader(RunParts& parts)
       rotation_(parts.setup.validators->size()),
       retries_(rotation_) {}
 
-std::optional<Request> ElectLeader::begin(RoundState& round, engine::Context& context) {
+StageSteps ElectLeader::run(RoundState& round) {
+  begin_round(round);
+  // If no validator has stake, none can lead. Wait for a single timeout, after which the round ends without work.
+  if (std::ranges::max(stakes_) == 0) {
+    co_await wait(leadership_.timeout, WaitKind::votes);
+    ++leadership_.totals.timeouts;
+    give_up(round);
+    co_return;
+  }
+
+  name_first_candidate();
+  while (attempts_left_ > 0) {
+    untried_[candidate_] = 0;
+    if (!is_candidate_available()) {
+      co_await wait(leadership_.timeout, WaitKind::timeout);
+    } else if (leadership_.is_behind[candidate_] == 0) {
+      take_office(round, now());
+      co_return;
+    } else {
+      // A candidate that has missed a commit must first download the current model.
+      const Request request = transfer_.begin({{.validator = candidate_, .bytes = transfer_.state_bytes()}}, now());
+      const engine::Responses responses = co_await send(request);
+      const ValidatorTransfer::Delivery download = transfer_.end(responses, now()).front();
+      if (download.is_done) {
+        leadership_.is_behind[candidate_] = 0;
+        continue;
+      }
+      // A lost message has cost the timeout already.
+      if (!download.is_lost) co_await wait(leadership_.timeout, WaitKind::timeout);
+    }
+
+    ++leadership_.totals.timeouts;
+    --attempts_left_;
+    // The first round of a term takes the rotation's next turn. A later round draws another validator by stake.
+    if (attempts_left_ > 0) candidate_ = begins_term() ? retries_.next(stakes_) : next_other(round.number);
+  }
+  give_up(round);
+}
+
+void ElectLeader::begin_round(const RoundState& round) {
   leadership_.round = {};
   save_committed_state(round);
   parts_.faults.let_leader_fail_at(kNever);
   stakes_ = parts_.voting_stakes(round);
   untried_ = stakes_;
+  candidate_ = leadership_.term_leader;
+}
 
-  // If no validator has stake, none can lead. Wait for a single timeout, after which the round ends without work.
-  if (std::ranges::max(stakes_) == 0) {
-    attempts_left_ = 1;
-    candidate_ = leadership_.term_leader;
-    return Request{.timeout = leadership_.timeout, .waits_for = WaitKind::votes};
-  }
-
+void ElectLeader::name_first_candidate() {
   const bool needs_new_term = rounds_left_ == 0 || stakes_[leadership_.term_leader] == 0;
   if (needs_new_term) {
     leadership_.term_leader = rotation_.next(stakes_);
@@ -41,7 +76,6 @@ std::optional<Request> ElectLeader::begin(RoundState& round, engine::Context& co
   retries_ = rotation_;  // Retries advance a copy, so that they do not change later turns.
   candidate_ = leadership_.term_leader;
   attempts_left_ = parts_.setup.consensus->vote_options()->attempts;
-  return try_candidate(round, context.now());
 }
 
 void ElectLeader::save_committed_state(const RoundState& round) {
@@ -55,47 +89,16 @@ void ElectLeader::save_committed_state(const RoundState& round) {
                            .checks_passed = round.checks_passed};
 }
 
-std::optional<Request> ElectLeader::try_candidate(RoundState& round, VirtualTime now) {
-  untried_[candidate_] = 0;
+bool ElectLeader::is_candidate_available() {
   const bool is_silent =
       parts_.setup.validators->group_of(candidate_).rater->voting() == consensus::VotingBehavior::silent;
-  if (is_silent || !transfer_.is_up(candidate_, now))
-    return Request{.timeout = leadership_.timeout, .waits_for = WaitKind::timeout};
-
-  // A candidate that has missed a commit must first download the current model.
-  if (leadership_.is_behind[candidate_] != 0)
-    return transfer_.begin({{.validator = candidate_, .bytes = transfer_.state_bytes()}}, now);
-
-  take_office(round, now);
-  return std::nullopt;
+  return !is_silent && transfer_.is_up(candidate_, now());
 }
 
-// Is called when the candidate's download of the model has ended, or when a timeout has passed.
-std::optional<Request> ElectLeader::on_responses(RoundState& round, const engine::Responses& responses,
-                                                 engine::Context& context) {
-  const bool was_download = !round.request.targets.empty();
-  if (was_download) {
-    const ValidatorTransfer::Delivery download = transfer_.end(responses, context.now()).front();
-    if (download.is_done) {
-      leadership_.is_behind[candidate_] = 0;
-      return try_candidate(round, context.now());
-    }
-    // The download has failed. Wait for the timeout, unless a lost message has cost that timeout already.
-    if (!download.is_lost) return Request{.timeout = leadership_.timeout, .waits_for = WaitKind::timeout};
-  }
-
-  // The candidate has timed out. Try another one, or end the round if no attempt is left.
-  ++leadership_.totals.timeouts;
-  --attempts_left_;
-  if (attempts_left_ == 0) {
-    const bool term_goes_on = rounds_left_ > 0;
-    if (term_goes_on) leadership_.term_leader = next_other(round.number);
-    leave_without_work(round);
-    return std::nullopt;
-  }
-  // The first round of a term takes the rotation's next turn. A later round draws another validator by stake.
-  candidate_ = begins_term() ? retries_.next(stakes_) : next_other(round.number);
-  return try_candidate(round, context.now());
+void ElectLeader::give_up(RoundState& round) {
+  const bool term_goes_on = rounds_left_ > 0;
+  if (term_goes_on) leadership_.term_leader = next_other(round.number);
+  leave_without_work(round);
 }
 
 std::uint32_t ElectLeader::next_other(Round round) {

@@ -8,6 +8,7 @@
 #pragma once
 
 #include "consensus/proposer_rotation.hpp"
+#include "protocol/coroutine_stage.hpp"
 #include "protocol/leader/validator_transfer.hpp"
 
 #include <cstdint>
@@ -15,16 +16,13 @@
 
 namespace stakemine::protocol {
 
-class ElectLeader final : public RoundStage {
+class ElectLeader final : public CoroutineStage {
  public:
   static constexpr Metric kMetrics[] = {{"leader", "", Combine::last, MetricGroup::leader}};
 
   /// \param parts must outlive this.
   explicit ElectLeader(RunParts& parts);
   [[nodiscard]] std::string_view name() const override { return "elect_leader"; }
-  std::optional<Request> begin(RoundState& round, engine::Context& context) override;
-  std::optional<Request> on_responses(RoundState& round, const engine::Responses& responses,
-                                      engine::Context& context) override;
   std::optional<Duration> respond(RoundState&, std::size_t target, VirtualTime now) override {
     return transfer_.respond(target, now);
   }
@@ -32,11 +30,14 @@ class ElectLeader final : public RoundStage {
   void report(const RoundState& round, RunOutcome& outcome) const override;
 
  private:
+  StageSteps run(RoundState& round) override;
+  void begin_round(const RoundState& round);
+  /// Makes the leader of the term the first candidate. It begins a new term if that is due.
+  void name_first_candidate();
   /// Saves the state that is restored if the round is void, which means that it ends without a commit.
   void save_committed_state(const RoundState& round);
-  /// Makes the candidate the leader, and returns nothing. If the candidate cannot lead yet, it returns the request to
-  /// wait for: a timeout, or the download of the model.
-  std::optional<Request> try_candidate(RoundState& round, VirtualTime now);
+  /// Whether the candidate is up, and not silent.
+  [[nodiscard]] bool is_candidate_available();
   /// Makes the candidate the round's leader, and determines its successor and the time at which it fails.
   void take_office(RoundState& round, VirtualTime now);
   /// Whether this round is the first of a term.
@@ -45,6 +46,8 @@ class ElectLeader final : public RoundStage {
   [[nodiscard]] std::uint32_t next_other(Round round);
   /// Gives the network's hub the bandwidths of this node.
   void use_own_link(std::uint32_t node) const;
+  /// Ends a round that has found no leader.
+  void give_up(RoundState& round);
   void leave_without_work(RoundState& round) const;
 
   RunParts& parts_;

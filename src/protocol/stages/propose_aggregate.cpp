@@ -18,41 +18,73 @@ bool has_carried_aggregate(const ValidatorTransfer::Delivery& delivery) {
 
 }  // namespace
 
-std::optional<Request> ProposeAggregate::begin(RoundState& round, engine::Context& context) {
-  const VirtualTime now = context.now();
-  if (!led_.has_leader_at(now)) return std::nullopt;
+StageSteps ProposeAggregate::run(RoundState& round) {
+  if (!led_.has_leader_at(now())) co_return;
 
   // The leader counts as failed if it is blocked for a whole timeout. That happens if the hub is out of service, or if
   // one outage follows another.
   const std::uint32_t leader_node = parts_.population.size() + *led_.leader;
-  const VirtualTime blocked_until = parts_.faults.blocked_until(leader_node, now);
-  if (blocked_until >= later(now, leadership_.timeout)) {
-    led_.fails = now;
-    return std::nullopt;
+  const VirtualTime blocked_until = parts_.faults.blocked_until(leader_node, now());
+  if (blocked_until >= later(now(), leadership_.timeout)) {
+    led_.fails = now();
+    co_return;
   }
+  propose(round);
+  if (blocked_until > now()) co_await wait(blocked_until - now(), WaitKind::votes);
 
-  led_.proposed = now;
+  const consensus::QuorumOptions votes = *parts_.setup.consensus->vote_options();
+  std::uint64_t attempts = 1;
+  bool has_drawn_checks = votes_early();
+  while (led_.has_leader_at(now())) {
+    if (unsent_.empty() && has_drawn_checks) {
+      // Nothing is left to send, so the opinions are final.
+      led_.is_refuted = !has_quorum_without(Opinion::objects);
+      led_.extra += now() - led_.proposed;  // A trusted coordinator would not have needed the time since the proposal.
+      co_return;
+    }
+    if (unsent_.empty()) {  // The aggregate has been sent, and the updates for the checks follow.
+      draw_checks(round);
+      has_drawn_checks = true;
+      continue;
+    }
+
+    const std::optional<network::Outage> outage = outage_of_leader();
+    if (outage && outage->lasts(leadership_.timeout)) {
+      led_.fails = now();
+      co_return;
+    }
+    if (outage) {
+      co_await wait(outage->until - now(), WaitKind::votes);
+      continue;
+    }
+
+    const engine::Responses responses = co_await send(request_deliveries(round));
+    take_deliveries(round, responses);
+    if (needs_lost_deliveries() && attempts < votes.attempts) {
+      ++attempts;
+      co_await wait(duration_from_seconds(votes.timeout_s), WaitKind::votes);
+    } else {
+      unsent_.clear();
+    }
+  }
+}
+
+void ProposeAggregate::propose(RoundState& round) {
+  led_.proposed = now();
   led_.is_forged = forge(round);
   led_.opinions.assign(validators_.size(), Opinion::none);
   led_.opinions[*led_.leader] = Opinion::approves;
   stakes_ = parts_.voting_stakes(round);
-  step_ = votes_early() ? Step::checks : Step::aggregate;
-  attempts_ = 1;
-  list_deliveries(round, now);
+  list_deliveries(round, now());
+  if (!votes_early()) return;
 
-  // For an early vote, add the checks to these deliveries. A forgery with numbers that are not finite needs no check.
-  if (votes_early()) {
-    const bool is_obvious_forgery = led_.is_forged && !is_valid_update(round.aggregate.result);
-    if (!is_obvious_forgery)
-      for (Delivery& delivery : unsent_) draw_check(round, delivery);
-    approvals_.emplace(stakes_);
-    const bool has_quorum_alone = count_approval(*led_.leader);
-    if (has_quorum_alone) unsent_.clear();
-  }
-
-  // Wait until the leader is no longer blocked. Then on_responses() goes on.
-  if (blocked_until > now) return Request{.timeout = blocked_until - now, .waits_for = WaitKind::votes};
-  return next_request(round, now);
+  // A forgery with numbers that are not finite needs no check.
+  const bool is_obvious_forgery = led_.is_forged && !is_valid_update(round.aggregate.result);
+  if (!is_obvious_forgery)
+    for (Delivery& delivery : unsent_) draw_check(round, delivery);
+  approvals_.emplace(stakes_);
+  const bool has_quorum_alone = count_approval(*led_.leader);
+  if (has_quorum_alone) unsent_.clear();
 }
 
 void ProposeAggregate::list_deliveries(const RoundState& round, VirtualTime now) {
@@ -84,35 +116,16 @@ bool ProposeAggregate::forge(RoundState& round) const {
   return forge_aggregate(*misconduct->forges, sender, led_.last_aggregate, round.aggregate.result);
 }
 
-std::optional<Request> ProposeAggregate::next_request(const RoundState& round, VirtualTime now) {
-  if (!led_.has_leader_at(now)) return std::nullopt;
-  const bool has_sent_aggregate = step_ == Step::aggregate && unsent_.empty();
-  if (has_sent_aggregate) {
-    step_ = Step::checks;
-    draw_checks(round);
-  }
-  if (!unsent_.empty()) return send(round, now);
-
-  // Nothing is left to send, so the opinions are final.
-  led_.is_refuted = !has_quorum_without(Opinion::objects);
-  led_.extra += now - led_.proposed;  // A trusted coordinator would not have needed the time since the proposal.
-  return std::nullopt;
+std::optional<network::Outage> ProposeAggregate::outage_of_leader() const {
+  if (parts_.setup.messages == nullptr) return std::nullopt;
+  const network::Outage outage = parts_.setup.messages->leader_outage(now(), /*least=*/Duration{0});
+  if (outage.from > now()) return std::nullopt;
+  return outage;
 }
 
-std::optional<Request> ProposeAggregate::send(const RoundState& round, VirtualTime now) {
-  // If the leader pauses or is cut off now, wait for the end of that. It fails if that outage lasts a whole timeout.
-  if (network::MessageFaults* const messages = parts_.setup.messages) {
-    const network::Outage outage = messages->leader_outage(now, /*least=*/Duration{0});
-    const bool is_in_outage = outage.from <= now;
-    if (is_in_outage && outage.lasts(leadership_.timeout)) {
-      led_.fails = now;
-      return std::nullopt;
-    }
-    if (is_in_outage) return Request{.timeout = outage.until - now, .waits_for = WaitKind::votes};
-  }
-
+Request ProposeAggregate::request_deliveries(const RoundState& round) {
   std::vector<Delivery> deliveries = std::exchange(unsent_, {});
-  if (!votes_early()) return transfer_.begin(std::move(deliveries), now);
+  if (!votes_early()) return transfer_.begin(std::move(deliveries), now());
 
   // For an early vote, count each approval when its delivery is done, and end the transfers once a quorum approves.
   const auto completes_quorum = [this, &round](const Delivery& delivery) {
@@ -120,15 +133,11 @@ std::optional<Request> ProposeAggregate::send(const RoundState& round, VirtualTi
     if (!approves) return false;
     return count_approval(delivery.validator);
   };
-  return transfer_.begin(std::move(deliveries), now, completes_quorum);
+  return transfer_.begin(std::move(deliveries), now(), completes_quorum);
 }
 
-std::optional<Request> ProposeAggregate::on_responses(RoundState& round, const engine::Responses& responses,
-                                                      engine::Context& context) {
-  const bool was_timer = round.request.targets.empty();
-  if (was_timer) return next_request(round, context.now());
-
-  const std::span<const Delivery> deliveries = transfer_.end(responses, context.now());
+void ProposeAggregate::take_deliveries(const RoundState& round, const engine::Responses& responses) {
+  const std::span<const Delivery> deliveries = transfer_.end(responses, now());
   const bool has_ended_early = approvals_ && approvals_->quorum();
   for (const Delivery& delivery : deliveries) {
     if (delivery.is_lost) unsent_.push_back(delivery);
@@ -144,17 +153,10 @@ std::optional<Request> ProposeAggregate::on_responses(RoundState& round, const e
       led_.opinions[delivery.validator] = Opinion::undecided;
     }
   }
+}
 
-  // Send the lost messages again after the votes' timeout, if the validators that have an opinion are no quorum.
-  const consensus::QuorumOptions votes = *parts_.setup.consensus->vote_options();
-  const bool can_resend = !unsent_.empty() && led_.has_leader_at(context.now());
-  if (can_resend && !has_quorum_without(Opinion::none)) {
-    ++attempts_;
-    if (attempts_ <= votes.attempts)
-      return Request{.timeout = duration_from_seconds(votes.timeout_s), .waits_for = WaitKind::votes};
-  }
-  unsent_.clear();
-  return next_request(round, context.now());
+bool ProposeAggregate::needs_lost_deliveries() const {
+  return !unsent_.empty() && led_.has_leader_at(now()) && !has_quorum_without(Opinion::none);
 }
 
 bool ProposeAggregate::has_state(const Delivery& delivery) const {

@@ -14,6 +14,7 @@
 #pragma once
 
 #include "consensus/quorum.hpp"
+#include "protocol/coroutine_stage.hpp"
 #include "protocol/leader/validator_transfer.hpp"
 
 #include <cstdint>
@@ -22,7 +23,7 @@
 
 namespace stakemine::protocol {
 
-class ProposeAggregate final : public RoundStage {
+class ProposeAggregate final : public CoroutineStage {
  public:
   /// \param parts must outlive this.
   explicit ProposeAggregate(RunParts& parts)
@@ -32,19 +33,16 @@ class ProposeAggregate final : public RoundStage {
         led_(leadership_.round),
         transfer_(parts) {}
   [[nodiscard]] std::string_view name() const override { return "propose_aggregate"; }
-  std::optional<Request> begin(RoundState& round, engine::Context& context) override;
-  std::optional<Request> on_responses(RoundState& round, const engine::Responses& responses,
-                                      engine::Context& context) override;
   std::optional<Duration> respond(RoundState&, std::size_t target, VirtualTime now) override {
     return transfer_.respond(target, now);
   }
 
  private:
-  /// Says whether the leader is sending the aggregate, or the updates for the checks.
-  /// An early vote sends both in `checks`.
-  enum class Step { aggregate, checks };
   using Delivery = ValidatorTransfer::Delivery;
 
+  StageSteps run(RoundState& round) override;
+  /// Sets the proposal, and lists its deliveries. For an early vote, they include the checks.
+  void propose(RoundState& round);
   /// Lets a dishonest leader change the round's aggregate. Returns whether the aggregate is forged.
   [[nodiscard]] bool forge(RoundState& round) const;
   /// Fills `unsent_` with a delivery of the aggregate to each validator, except the leader and those that have left.
@@ -67,11 +65,14 @@ class ProposeAggregate final : public RoundStage {
   void receive(const RoundState& round, const Delivery& delivery);
   /// Counts an approval for the early vote. \return whether a quorum approves.
   bool count_approval(std::uint32_t validator);
-  /// Returns the request that sends all of `unsent_`, or one that waits for the end of the leader's outage. Returns
-  /// nothing if that outage is so long that the leader counts as failed.
-  std::optional<Request> send(const RoundState& round, VirtualTime now);
-  /// Returns the request for the deliveries that are left, or nothing if the stage is complete.
-  std::optional<Request> next_request(const RoundState& round, VirtualTime now);
+  /// The outage that keeps the leader from sending now, if there is one.
+  [[nodiscard]] std::optional<network::Outage> outage_of_leader() const;
+  /// Returns the request that sends all of `unsent_`.
+  [[nodiscard]] Request request_deliveries(const RoundState& round);
+  /// Sets the opinions of the validators. The deliveries whose messages were lost return to `unsent_`.
+  void take_deliveries(const RoundState& round, const engine::Responses& responses);
+  /// Whether lost deliveries must be sent again, because the validators that have an opinion are no quorum.
+  [[nodiscard]] bool needs_lost_deliveries() const;
 
   RunParts& parts_;
   const ValidatorPopulation& validators_;
@@ -79,11 +80,9 @@ class ProposeAggregate final : public RoundStage {
   LedRound& led_;
   ValidatorTransfer transfer_;
   // These members describe the current round.
-  Step step_ = Step::aggregate;
   std::vector<Delivery> unsent_;
   std::optional<consensus::QuorumTally> approvals_;  // absent unless the vote begins early
   std::vector<std::uint64_t> stakes_;
-  std::uint64_t attempts_ = 0;  // to send the deliveries
 };
 
 }  // namespace stakemine::protocol

@@ -19,7 +19,46 @@ const MetricId kGivenUp{"given_up"};
 
 }  // namespace
 
-std::optional<Request> SecureAggregation::begin(RoundState& round, engine::Context& context) {
+StageSteps SecureAggregation::run(RoundState& round) {
+  begin_round(round);
+  const std::optional<privacy::AggregationPlan> plan = config_.plan(asked_.size());
+  if (!plan) {
+    give_up(round, fmt::format("{} miners are too few for secure aggregation", asked_.size()), now());
+    const std::optional<Duration> pause = wait_for_absent_miners();
+    if (pause) co_await wait(*pause, WaitKind::queue);
+    co_return;
+  }
+
+  plan_ = *plan;
+  while (phase_ < privacy::kAggregationPhases) {
+    ++phase_;
+    const engine::Responses responses = co_await send(begin_phase(round, now()));
+    end_phase(round, responses);
+    if (phase_ < privacy::kAggregationPhases && present_.size() < plan_.at_least) {
+      give_up(round,
+              fmt::format("{} of {} miners dropped out of secure aggregation, which allows {}",
+                          asked_.size() - present_.size(), asked_.size(), asked_.size() - plan_.at_least),
+              now());
+      co_return;
+    }
+  }
+
+  // The coordinator removes the masks.
+  const std::vector<std::uint8_t> answered = answers_of_ring();
+  if (!privacy::can_unmask(answered, plan_)) {
+    count_missing_noise(parts_, round, plan_.noise_shares);  // Late answers can still unmask the sum.
+    give_up(round, "too few neighbours of a miner answered the last phase of secure aggregation", now());
+    co_return;
+  }
+  const Duration busy = duration_from_seconds(
+      privacy::unmasking_s(answered, plan_.neighbors, config_.speed(), parts_.workload.update_message_bytes()));
+  if (busy == Duration{0}) co_return;
+  const VirtualTime began = now();
+  co_await wait(busy, WaitKind::coordinator);
+  totals_.phases.back().seconds += seconds(now() - began);
+}
+
+void SecureAggregation::begin_round(RoundState& round) {
   parts_.exchange.begin_round(round);
   phase_ = 0;
   asked_ = round.plan.miner;
@@ -29,17 +68,19 @@ std::optional<Request> SecureAggregation::begin(RoundState& round, engine::Conte
   for (std::size_t update = 0; update < round.plan.size(); ++update)
     parts_.tally.count_assigned(round.plan.miner[update], round.plan.shards[update].count);
   round.record.metrics.set(kGivenUp, 0);
-  if (const auto plan = config_.plan(asked_.size())) {
-    plan_ = *plan;
-    return begin_phase(1, round, context.now());
-  }
-  give_up(round, fmt::format("{} miners are too few for secure aggregation", asked_.size()), context.now());
-  // Without a wait, all further rounds would be given up at this moment, before any miner can come back.
+  round.combine = [this](RoundState& state, const aggregation::Updates& updates) {
+    MaskedSum sum = add_masked_updates(parts_, state, plan_.noise_shares, updates.runner);
+    totals_.grid_step_per_noise = std::max(totals_.grid_step_per_noise, sum.grid_step_per_noise);
+    return std::move(sum.mean);
+  };
+}
+
+// Without a wait, all further rounds would be given up at this moment, before any miner can come back.
+std::optional<Duration> SecureAggregation::wait_for_absent_miners() const {
   const Attendance& attendance = parts_.presence.attendance();
-  if (attendance.some_have_left && parts_.setup.protocol.deadline_s)
-    return Request{.timeout = parts_.setup.protocol.deadline(), .waits_for = WaitKind::queue};
-  if (attendance.first_return != kNever) return Request{.timeout = attendance.first_return - context.now(), .waits_for = WaitKind::queue};
-  return finish(round);
+  if (attendance.some_have_left && parts_.setup.protocol.deadline_s) return parts_.setup.protocol.deadline();
+  if (attendance.first_return == kNever) return std::nullopt;
+  return attendance.first_return - now();
 }
 
 // Miners that a quorum cuts off are drop-outs, so the wait lasts at least until the masks can be removed.
@@ -52,12 +93,11 @@ Request SecureAggregation::wait_for_updates() const {
           .tie_seed = parts_.tie_seed(RunParts::Tie::arrival, parts_.exchange.last_tag())};
 }
 
-Request SecureAggregation::begin_phase(std::uint8_t phase, RoundState& round, VirtualTime now) {
-  phase_ = phase;
+Request SecureAggregation::begin_phase(RoundState& round, VirtualTime now) {
   phase_began_ = now;
-  const bool sends_model = phase == privacy::kUpdatePhase;
+  const bool sends_model = phase_ == privacy::kUpdatePhase;
   const privacy::PhaseBytes bytes =
-      privacy::phase_bytes(phase, plan_.neighbors, parts_.workload.update_message_bytes());
+      privacy::phase_bytes(phase_, plan_.neighbors, parts_.workload.update_message_bytes());
   round.assignments.restart(0);
   for (std::size_t update = 0; update < round.plan.size(); ++update)
     round.assignments.add(
@@ -88,32 +128,20 @@ std::optional<Duration> SecureAggregation::respond(RoundState& round, std::size_
   return busy_time(times_[target], now);
 }
 
-std::optional<Request> SecureAggregation::on_responses(RoundState& round, const engine::Responses& responses,
-                                                       engine::Context& context) {
-  if (phase_ == 0) return finish(round);
-  record_phase(round, responses, context.now());
-  if (phase_ > privacy::kAggregationPhases) return finish(round);
+void SecureAggregation::end_phase(RoundState& round, const engine::Responses& responses) {
+  record_phase(round, responses, now());
   if (phase_ == privacy::kUpdatePhase) {
-    parts_.exchange.on_responses(round, responses, context);
+    parts_.exchange.on_responses(round, responses, context());
   } else {
     round.record.metrics.add(kLateMessages, responses.cancelled);
   }
-  keep_present(round, responses, context.now());
+  keep_present(round, responses, now());
   if (phase_ == 1) form_ring(round.number);
-  if (phase_ == privacy::kAggregationPhases) return unmask(round, context);
-  if (present_.size() >= plan_.at_least) return begin_phase(phase_ + 1, round, context.now());
-  give_up(round,
-          fmt::format("{} of {} miners dropped out of secure aggregation, which allows {}",
-                      asked_.size() - present_.size(), asked_.size(), asked_.size() - plan_.at_least),
-          context.now());
-  return finish(round);
 }
 
 void SecureAggregation::record_phase(const RoundState& round, const engine::Responses& responses, VirtualTime now) {
-  PhaseTotals& totals = totals_.phases[std::min(phase_, privacy::kAggregationPhases) - 1U];
+  PhaseTotals& totals = totals_.phases[phase_ - 1U];
   totals.seconds += seconds(now - phase_began_);
-  phase_began_ = now;
-  if (phase_ > privacy::kAggregationPhases) return;
   const auto& sent = round.assignments.bytes;
   totals.bytes_to_miners += std::reduce(sent.begin(), sent.end(), std::uint64_t{0});
   totals.bytes_to_miners += byte_count(responses.cut.repeated_bytes);
@@ -155,19 +183,10 @@ void SecureAggregation::form_ring(Round round) {
   if (!ring_.empty()) plan_.neighbors = std::min<std::uint64_t>(plan_.neighbors, ring_.size() - 1);
 }
 
-std::optional<Request> SecureAggregation::unmask(RoundState& round, engine::Context& context) {
+std::vector<std::uint8_t> SecureAggregation::answers_of_ring() const {
   std::vector<std::uint8_t> answered;
   for (const std::size_t member : ring_) answered.push_back(answered_[member]);
-  if (!privacy::can_unmask(answered, plan_)) {
-    count_missing_noise(parts_, round, plan_.noise_shares);  // Late answers can still unmask the sum.
-    give_up(round, "too few neighbours of a miner answered the last phase of secure aggregation", context.now());
-    return finish(round);
-  }
-  const Duration busy = duration_from_seconds(
-      privacy::unmasking_s(answered, plan_.neighbors, config_.speed(), parts_.workload.update_message_bytes()));
-  ++phase_;
-  if (busy.count() == 0) return finish(round);
-  return Request{.timeout = busy};
+  return answered;
 }
 
 void SecureAggregation::give_up(RoundState& round, std::string reason, VirtualTime now) {
@@ -187,16 +206,7 @@ void SecureAggregation::give_up(RoundState& round, std::string reason, VirtualTi
   if (totals_.given_up.size() == SecureAggregationOutcome::kMostRounds) return;
   GivenUpRound& given_up = totals_.given_up.emplace_back(GivenUpRound{.round = round.number, .missing = {}});
   for (std::size_t i = 0; i < asked_.size() && given_up.missing.size() < GivenUpRound::kMostMissing; ++i)
-    if (answered_[i] < std::min(phase_, privacy::kAggregationPhases)) given_up.missing.push_back(asked_[i]);
-}
-
-std::optional<Request> SecureAggregation::finish(RoundState& round) {
-  round.combine = [this](RoundState& state, const aggregation::Updates& updates) {
-    MaskedSum sum = add_masked_updates(parts_, state, plan_.noise_shares, updates.runner);
-    totals_.grid_step_per_noise = std::max(totals_.grid_step_per_noise, sum.grid_step_per_noise);
-    return std::move(sum.mean);
-  };
-  return std::nullopt;
+    if (answered_[i] < phase_) given_up.missing.push_back(asked_[i]);
 }
 
 void SecureAggregation::serialize(Archive& archive) {

@@ -9,8 +9,8 @@
 
 #include "stakemine/privacy/secure_sum.hpp"
 
+#include "protocol/coroutine_stage.hpp"
 #include "protocol/privacy_setup.hpp"
-#include "protocol/round_stage.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <string>
@@ -18,7 +18,7 @@
 
 namespace stakemine::protocol {
 
-class SecureAggregation final : public RoundStage {
+class SecureAggregation final : public CoroutineStage {
  public:
   static constexpr Metric kMetrics[] = {{"given_up", "rounds", Combine::sum}};
 
@@ -27,15 +27,17 @@ class SecureAggregation final : public RoundStage {
       : parts_(parts), config_(parts.setup.privacy->config.secure_aggregation.value()) {}
 
   [[nodiscard]] std::string_view name() const override { return "secure_aggregation"; }
-  std::optional<Request> begin(RoundState& round, engine::Context& context) override;
-  std::optional<Request> on_responses(RoundState& round, const engine::Responses& responses,
-                                      engine::Context& context) override;
   std::optional<Duration> respond(RoundState& round, std::size_t target, VirtualTime now) override;
   void serialize(Archive& archive) override;
   void report(const RoundState& round, RunOutcome& outcome) const override;
 
  private:
-  [[nodiscard]] Request begin_phase(std::uint8_t phase, RoundState& round, VirtualTime now);
+  StageSteps run(RoundState& round) override;
+  void begin_round(RoundState& round);
+  /// How long a round with too few miners waits for absent ones; nothing if it ends at once.
+  [[nodiscard]] std::optional<Duration> wait_for_absent_miners() const;
+  [[nodiscard]] Request begin_phase(RoundState& round, VirtualTime now);
+  void end_phase(RoundState& round, const engine::Responses& responses);
   /// Adds the bytes and the time of the phase that has ended to the totals.
   void record_phase(const RoundState& round, const engine::Responses& responses, VirtualTime now);
   /// Removes the miners that did not answer.
@@ -44,10 +46,9 @@ class SecureAggregation final : public RoundStage {
   void enter_unstarted(RoundState& round, std::size_t update, AssignmentRecord record);
   /// Puts the miners that answered the first phase into a random order.
   void form_ring(Round round);
-  std::optional<Request> unmask(RoundState& round, engine::Context& context);
+  /// [ring] the number of phases that each member has answered.
+  [[nodiscard]] std::vector<std::uint8_t> answers_of_ring() const;
   void give_up(RoundState& round, std::string reason, VirtualTime now);
-  /// Passes the updates on. \return nothing: the stage is complete.
-  std::optional<Request> finish(RoundState& round);
   [[nodiscard]] Request wait_for_updates() const;
 
   RunParts& parts_;
@@ -55,7 +56,7 @@ class SecureAggregation final : public RoundStage {
   SecureAggregationOutcome totals_;
   // Of the current round:
   privacy::AggregationPlan plan_;
-  std::uint8_t phase_ = 0;  // from 1; the coordinator removes the masks after the last one
+  std::uint8_t phase_ = 0;  // from 1; 0 before the first
   VirtualTime phase_began_{};
   std::uint64_t response_bytes_ = 0;    // of the current request
   std::vector<WorkTimes> times_;        // [targets] of the current request

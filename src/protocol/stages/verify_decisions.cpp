@@ -41,7 +41,7 @@ void enter_outcomes_of_checks(RunParts& parts, RoundState& round, std::vector<Mi
 void VerifyUpdates::note_authors(const RoundState& round) {
   const std::size_t known = authors_.size();
   authors_.resize(round.plan.size());
-  run_index_blocks(runner_, authors_.size() - known, [&](IndexBlock block) {
+  run_index_blocks(runner(), authors_.size() - known, [&](IndexBlock block) {
     for (std::size_t update = known + block.first; update < known + block.end; ++update) {
       const MinerIndex miner = round.plan.miner[update];
       authors_[update] = {.miner = miner,
@@ -114,7 +114,7 @@ std::vector<std::size_t> VerifyUpdates::undecided(RoundState& round) {
 
   // Judge blocks of ranges in parallel.
   std::vector<Judged> of_blocks(index_block_count(ranges_.size()));
-  run_index_blocks(runner_, ranges_.size(), [&](IndexBlock block) {
+  run_index_blocks(runner(), ranges_.size(), [&](IndexBlock block) {
     // Only for speed: load the author of each open range's latest update into the CPU's cache.
     for (std::size_t index = block.first; index < block.end; ++index)
       if (ranges_[index].is_open) __builtin_prefetch(&authors_[ranges_[index].updates.back()]);
@@ -226,7 +226,7 @@ void VerifyUpdates::enter_doubtful(RoundState& round, const Decisions& decisions
 void VerifyUpdates::finish(RoundState& round) {
   // List the decisions in parallel, and join them in the order of the ranges.
   std::vector<Decisions> of_blocks(index_block_count(ranges_.size()));
-  run_index_blocks(runner_, ranges_.size(),
+  run_index_blocks(runner(), ranges_.size(),
                    [&](IndexBlock block) { of_blocks[block.number] = decisions_of(round, block.first, block.end); });
   std::vector<std::uint32_t> accepted;
   std::vector<MinerIndex> passed;
@@ -238,7 +238,7 @@ void VerifyUpdates::finish(RoundState& round) {
     passed.insert(passed.end(), decisions.passed.begin(), decisions.passed.end());
     failed.insert(failed.end(), decisions.failed.begin(), decisions.failed.end());
   }
-  sort_indices(accepted, runner_);
+  sort_indices(accepted, runner());
   accepted_.assign(accepted.begin(), accepted.end());
   MetricRow& metrics = round.record.metrics;
   metrics.set(kAcceptedResults, accepted_.size());
@@ -251,7 +251,7 @@ void VerifyUpdates::finish(RoundState& round) {
     votes.weigh(round.offences);
     votes.list_outcomes(passed, failed);
   }
-  enter_outcomes_of_checks(parts_, round, passed, failed, runner_);
+  enter_outcomes_of_checks(parts_, round, passed, failed, runner());
   std::ranges::stable_sort(round.offences, {}, &RoundOffence::holder);
 
   // The plan begins with one original update for each range, and the copies follow. If a copy is accepted, its miner
