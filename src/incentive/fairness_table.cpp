@@ -48,10 +48,6 @@ constexpr std::array<FairnessMetric, 7> kMetrics{{
 
 }  // namespace
 
-std::span<const FairnessMetric> fairness_metrics() {
-  return kMetrics;
-}
-
 const FairnessMetric& fairness_metric(std::string_view name) {
   const auto found = std::find_if(kMetrics.begin(), kMetrics.end(), [&](const auto& row) { return row.name == name; });
   if (found != kMetrics.end()) return *found;

@@ -62,14 +62,21 @@ TEST(Fairness, EqualsTheReferenceVectors) {
   }
 }
 
+std::vector<FairnessMetric> all_metrics() {
+  std::vector<FairnessMetric> metrics;
+  for (const char* name : {"gini", "hhi", "nakamoto", "entropy", "theil", "concentration_ratio", "jain"})
+    metrics.push_back(fairness_metric(name));
+  return metrics;
+}
+
 TEST(EveryMetric, RefusesValuesWithoutShares) {
-  for (const FairnessMetric& metric : fairness_metrics())
+  for (const FairnessMetric& metric : all_metrics())
     for (const Values& bad : {Values{}, Values{0, 0}, Values{1, -1}, Values{1, std::nan("")}, Values{1, kInfinity}})
       EXPECT_THAT(message_of([&] { (void)metric.measure(bad, {}); }), HasSubstr("values")) << metric.name;
 }
 
 TEST(EveryMetric, DoesNotDependOnOrderOrUnit) {
-  for (const FairnessMetric& metric : fairness_metrics()) {
+  for (const FairnessMetric& metric : all_metrics()) {
     const Values values = random_values(3, 257);
     const double expected = metric.measure(values, {});
     EXPECT_EQ(metric.measure(Values(values.rbegin(), values.rend()), {}), expected) << metric.name;

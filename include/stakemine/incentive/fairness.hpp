@@ -72,7 +72,6 @@ struct FairnessMetric {
   double (*measure)(std::span<const double> values, const FairnessOptions& options);
 };
 
-[[nodiscard]] std::span<const FairnessMetric> fairness_metrics();
 /// Finds a metric by name. \throws UserError naming `metric` and the legal names.
 [[nodiscard]] const FairnessMetric& fairness_metric(std::string_view name);
 

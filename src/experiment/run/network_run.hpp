@@ -15,10 +15,6 @@
 #include <string>
 #include <vector>
 
-namespace stakemine::protocol {
-class LaneLog;
-}
-
 namespace stakemine::experiment {
 
 /// Everything that is built from a config before it runs.
@@ -68,6 +64,7 @@ struct NetworkRun : protocol::RunOutcome {
   Warnings warnings;           ///< as in the summary
   std::optional<TreeReport> tree;              ///< with the exchange "tree"
   std::string late_in_tree;                    ///< as explain_late_updates() words it
+  std::uint64_t waits_for_threads = 0;         ///< of miners, under the wall clock
   double imbalance_of_aggregators = 1;
   std::optional<std::uint64_t> messages_of_aggregators;
   std::optional<LengthReport> lengths;         ///< as in the summary
@@ -100,15 +97,10 @@ void name_missing_miners(const Network& network, RunResult& result);
 /// Runs the network without the section "privacy"; nullopt if there is none or the comparison is not wanted.
 [[nodiscard]] std::optional<UnprotectedRun> run_unprotected(const Network& network, const RunResult& run,
                                                             const SimulateOptions& options);
-/// Builds all parts of a run without running it. \throws UserError as run_network() would. \throws Interrupted
+/// Builds all parts of a run without running it. \throws UserError as a Simulation would. \throws Interrupted
 void check_run(const Network& network);
-/// Runs the network. If the run is interrupted after its start, returns the finished rounds. \param name identifies the
-/// run's checkpoints. \throws Interrupted if it is interrupted before its start. \throws RunError if not a single round
-/// was possible.
-[[nodiscard]] NetworkRun run_network(const Network& network, const SimulateOptions& options, const std::string& name,
-                                     protocol::LaneLog* lanes = nullptr);
-/// Runs the network and summarises the run, without any baselines.
-[[nodiscard]] RunResult run_once(const Network& network, const SimulateOptions& options, const std::string& name);
+/// Simulates the network once, and summarises that run. \param name identifies the run's checkpoints.
+[[nodiscard]] RunResult result_of_network(const Network& network, const SimulateOptions& options, const std::string& name);
 /// As in variants.hpp. \param loaded the config's task if it has already loaded its data with the config's seed, or
 /// null.
 void run_variants(const ExperimentConfig& config, std::shared_ptr<tasks::Task> loaded,

@@ -20,6 +20,7 @@
 #include "experiment/run/round_spool.hpp"
 #include "experiment/run/round_times.hpp"
 #include "experiment/run/simulate_as_is.hpp"
+#include "experiment/run/simulation.hpp"
 #include "experiment/setup/carried_privacy.hpp"
 #include "experiment/summary/assumed_values.hpp"
 #include "experiment/summary/chance_faults.hpp"
@@ -84,49 +85,7 @@ std::vector<Phase> phases_of(const NetworkRun& run, double run_s) {
 
 }  // namespace
 
-Network build_network(const ExperimentConfig& config, std::shared_ptr<tasks::Task> task) {
-  Network network{.config = config,
-                  .model = nullptr,
-                  .population = {},
-                  .weights = {},
-                  .stake_weighting = config.allocation_or_default().weighting.make(),
-                  .apportionment = config.allocation_or_default().rule.make(),
-                  .reward = config.incentives.reward.make(),
-                  .task = std::move(task)};
-  network.model = config.network.make();
-  network.population = build_population(config, network.model->link());
-  network.weights.resize(network.population.size());
-  const protocol::Population& miners = network.population;
-  network.stake_weighting->weigh_miners({miners.stake.units, miners.refused, miners.capacity, miners.stake.decimals},
-                                        network.weights);
-  if (const auto& refused = network.population.refused;
-      !refused.empty() && std::ranges::find(refused, 0) == refused.end())
-    throw UserError(
-        fmt::format("{}: /identity: no miner has enough stake for these rules; lower \"registration_cost\" or "
-                    "\"minimum_stake\", or raise the stakes in /miners",
-                    config.file));
-  const bool stake_counts =
-      !network.task->miners_hold_data() || weight_source_of(config) == aggregation::WeightSource::stake;
-  const bool has_no_weight = std::ranges::all_of(network.weights, [](std::uint64_t weight) { return weight == 0; });
-  if (has_no_weight && network.stake_weighting->reads_capacities())
-    throw UserError(
-        fmt::format("{}: /miners/0/capacity: no miner has any weight; expected at least one positive capacity, with a "
-                    "positive stake or a \"base\" above 0",
-                    config.file));
-  const auto own = config.allocation_or_default().weighting;
-  if (stake_counts && has_no_weight && !own.info().is_built_in)
-    throw MemberError(fmt::format(R"(your weighting "{}" gave all {} miners the weight 0; expected a positive weight)",
-                                  own.name(), network.weights.size()));
-  if (stake_counts && has_no_weight)
-    throw UserError(
-        fmt::format("{}: /miners/0/stake: the total stake of all miners is zero; expected at least one positive "
-                    "stake, or the weighting \"equal\"",
-                    config.file));
-  if (network.weights == network.population.stake.units) network.weights = std::vector<std::uint64_t>();
-  return network;
-}
-
-RunResult run_once(const Network& network, const SimulateOptions& options, const std::string& name) {
+RunResult result_of_network(const Network& network, const SimulateOptions& options, const std::string& name) {
   const auto began = SteadyClock::now();
   RoundTimes times{network.config};
   SimulateOptions watched = options;
@@ -138,7 +97,12 @@ RunResult run_once(const Network& network, const SimulateOptions& options, const
     watched.work_observers.push_back(&regions);
     watched.history = regions.before(options.history);
   }
-  NetworkRun run = run_network(network, watched, name, options.records_lanes ? times.record_lanes(network.population) : nullptr);
+  protocol::LaneLog* const lanes = options.records_lanes ? times.record_lanes(network.population) : nullptr;
+  std::optional<Simulation> simulation{std::in_place, network, watched, name, lanes};
+  simulation->run();
+  NetworkRun run = simulation->outcome();
+  simulation.reset();  // The summary needs the memory.
+
   RunResult result;
   result.phases = phases_of(run, seconds_since(began));
   result.privacy_account = account_after(network, run);
@@ -205,33 +169,16 @@ std::optional<Round> last_compared_round(const ExperimentConfig& config, const S
   return summary.stop_when->reached ? summary.rounds : config.rounds;
 }
 
-void run_and_compare(const ExperimentConfig& config, SimulateOptions options, RunResult& result,
-                     std::optional<MemoryWatch>& watch) {
+// Adds the runs for comparison, such as the one in which nobody attacks.
+void add_baselines(const Network& network, const SimulateOptions& options, RunResult& result) {
   const auto began = SteadyClock::now();
-  const InputWarnings warnings;
-  std::shared_ptr<tasks::Task> task = config.task.make();
-  const MemoryBudget budget = memory_budget_for(*options.ranks, config, *task);
-  if (options.ranks->is_first()) options.stop = watch.emplace(budget, options.stop).token();
-  Network network = build_network(config, std::move(task));
-  if (options.strikes != nullptr) watch_stragglers(config, network.population, *options.strikes);
-  const double build_s = seconds_since(began);
-
-  tasks::LoadedData own_data;  // Runs with other seeds read the same files.
-  SimulateOptions shared = options;
-  if (shared.data == nullptr && compares_splitting(config)) shared.data = &own_data;
-  result = run_once(network, shared, kMainRun);
-  report_model(network, result);
-  name_missing_miners(network, result);
-  prepend_warnings(result.summary, warnings_of_inputs(warnings, config));
-
-  const auto baselines_began = SteadyClock::now();
   const SimulateOptions quiet{.stop = options.stop,
                               .progress = options.progress,
                               .checkpoints = options.checkpoints,
-                              .data = shared.data,
+                              .data = options.data,
                               .ranks = options.ranks,
                               .lp_size = options.lp_size,
-                              .last_round = last_compared_round(config, result.summary)};
+                              .last_round = last_compared_round(network.config, result.summary)};
   try {
     report_joining(network, result, quiet);
     result.summary.attack = report_attack(network, result, quiet);
@@ -243,9 +190,15 @@ void run_and_compare(const ExperimentConfig& config, SimulateOptions options, Ru
   } catch (const MemberError& error) {  // The main run is kept.
     add_warning(result.summary, "missing_comparison", fmt::format("runs for comparison are missing: {}", error.what()));
   }
-  result.phases.insert(result.phases.begin(), {"build: data, population", build_s});
-  result.phases.push_back({"baselines", seconds_since(baselines_began)});
-  result.summary.wall_time_s = seconds_since(began);
+  result.phases.push_back({"baselines", seconds_since(began)});
+}
+
+// Only an interrupted run needs the checkpoints that are still in memory.
+void settle_checkpoints(const SimulateOptions& options, const Summary& summary) {
+  if (options.checkpoints == nullptr || !options.checkpoints->has_pending()) return;
+  if (!summary.interrupted) return options.checkpoints->discard_in_memory(kMainRun);
+  if (options.spool != nullptr) options.spool->sync();
+  options.checkpoints->write_pending();
 }
 
 }  // namespace
@@ -266,25 +219,37 @@ RunResult simulate(const ExperimentConfig& config, const SimulateOptions& option
 }
 
 RunResult simulate_as_is(const ExperimentConfig& config, const SimulateOptions& options) {
-  SimulateOptions current = options;
   RunResult result;
   std::optional<MemoryWatch> watch;
   try {
-    despite_mistakes(config, [&] { run_and_compare(config, current, result, watch); });
+    despite_mistakes(config, [&] {
+      const auto began = SteadyClock::now();
+      const InputWarnings warnings;
+      std::shared_ptr<tasks::Task> task = config.task.make();
+      const MemoryBudget budget = memory_budget_for(*options.ranks, config, *task);
+      SimulateOptions watched = options;
+      if (options.ranks->is_first()) watched.stop = watch.emplace(budget, options.stop).token();
+      Network network = build_network(config, std::move(task));
+      if (options.strikes != nullptr) watch_stragglers(config, network.population, *options.strikes);
+      const double build_s = seconds_since(began);
+      tasks::LoadedData own_data;  // Runs with other seeds read the same files.
+      if (watched.data == nullptr && compares_splitting(config)) watched.data = &own_data;
+
+      result = result_of_network(network, watched, kMainRun);
+      result.phases.insert(result.phases.begin(), {"build: data, population", build_s});
+      report_model(network, result);
+      name_missing_miners(network, result);
+      prepend_warnings(result.summary, warnings_of_inputs(warnings, config));
+      add_baselines(network, watched, result);
+      result.summary.wall_time_s = seconds_since(began);
+    });
   } catch (const Interrupted&) {  // Interrupted while loading data.
     result.summary.interrupted = true;
   } catch (const std::bad_alloc&) {
     if (!watch || !watch->note_failed_allocation()) throw;
     result.summary.interrupted = true;
   }
-  if (options.checkpoints != nullptr && options.checkpoints->has_pending()) {
-    if (!result.summary.interrupted) {
-      options.checkpoints->discard_in_memory(kMainRun);
-    } else {
-      if (options.spool != nullptr) options.spool->sync();
-      options.checkpoints->write_pending();
-    }
-  }
+  settle_checkpoints(options, result.summary);
   const std::string excess = watch ? watch->excess() : "";
   if (excess.empty()) return result;
   if (result.summary.interrupted) throw MemoryLimitExceeded(config.file + ": " + excess, std::move(result));

@@ -143,7 +143,7 @@ RunResult SeedRuns::run(ExperimentConfig& varied, const std::string& name) {
       task_ = load_task(config_, seed_, options_);
       data_warnings_ = warnings_of_inputs(warnings, config_);
     }
-    result = run_once(build_network(varied, shares_data ? task_ : varied.task.make()), options_, name);
+    result = result_of_network(build_network(varied, shares_data ? task_ : varied.task.make()), options_, name);
   });
   if (result.summary.interrupted) throw Interrupted{};
   Warnings of_inputs = warnings_of_inputs(warnings, varied);

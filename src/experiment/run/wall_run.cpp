@@ -93,12 +93,12 @@ std::optional<std::string> missing_hub_link(const ExperimentConfig& config, cons
       uses_own_links ? "the leader's own link" : "the hub's link (/network/hub)");
 }
 
-void add_wall_warnings(const ExperimentConfig& config, std::uint64_t waits_for_threads, NetworkRun& run) {
+void add_wall_warnings(const ExperimentConfig& config, const NetworkRun& run, Warnings& warnings) {
   if (config.runtime.clock != Clock::wall) return;
   const unsigned threads = engine::worker_count(config.runtime.threads);
-  if (waits_for_threads > 0 && run.outcomes[protocol::WorkOutcome::late] > 0 && config.miner_count() > threads)
-    run.warnings.insert(
-        run.warnings.begin(),
+  if (run.waits_for_threads > 0 && run.outcomes[protocol::WorkOutcome::late] > 0 && config.miner_count() > threads)
+    warnings.insert(
+        warnings.begin(),
         note_of_kind(
             "shared_cores",
             fmt::format("miners missed a time limit while they waited for a thread, which those of a real "

@@ -5,6 +5,7 @@
 #include "stakemine/engine/runtime.hpp"
 #include "stakemine/experiment/simulate.hpp"
 
+#include "experiment/summary/warning_kinds.hpp"
 #include "protocol/live/real_time.hpp"
 #include "protocol/protocol_run.hpp"
 
@@ -30,8 +31,8 @@ struct NetworkRun;
 [[nodiscard]] std::optional<std::string> missing_hub_link(const ExperimentConfig& config,
                                                           const protocol::Population& population,
                                                           const protocol::RunOutcome& run);
-/// Warns of miners that were late because they had to wait for a thread, and of a "rating_deadline" that is not scaled.
-void add_wall_warnings(const ExperimentConfig& config, std::uint64_t waits_for_threads, NetworkRun& run);
+/// Warns of miners that were late because they had to wait for a thread.
+void add_wall_warnings(const ExperimentConfig& config, const NetworkRun& run, Warnings& warnings);
 /// Why a run has nothing left to do before its last round.
 [[nodiscard]] std::string explain_standstill(const engine::RunReport& report, Clock clock);
 

@@ -9,6 +9,7 @@
 #include "experiment/run/faulty_network.hpp"
 #include "experiment/run/network_run.hpp"
 #include "experiment/run/population.hpp"
+#include "experiment/run/wall_run.hpp"
 #include "experiment/summary/aggregation_warnings.hpp"
 #include "experiment/summary/approximation_warnings.hpp"
 #include "experiment/summary/exceeded_cap.hpp"
@@ -22,6 +23,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <limits>
 #include <optional>
 #include <string_view>
 
@@ -180,6 +182,15 @@ std::string refused_honest_miners(const Network& network) {
                          : fmt::format("{} groups", groups.size()));
 }
 
+void warn_of_cut_times(const NetworkRun& run, Warnings& warnings) {
+  const Duration longest = duration_from_seconds(std::numeric_limits<double>::infinity());
+  if (!run.failure.empty() || run.report.end_time - VirtualTime{} < longest) return;
+  add_warning(
+      warnings, "time_overflow",
+      "the run has reached 292 years, the limit of simulated time, and any longer task or message was cut to that "
+      "length; check the lengths of shards, the speeds and their units");
+}
+
 }  // namespace
 
 Warnings find_warnings(const Network& network, const NetworkRun& run, const protocol::Workload& workload) {
@@ -196,6 +207,9 @@ Warnings find_warnings(const Network& network, const NetworkRun& run, const prot
   add_outage_warnings(network.config.faults, run, warnings);
   add_idle_partitions(network, warnings);
   add_approximation_warnings(network, run, workload, warnings);
+  add_warning(warnings, "hub_link_left_out", missing_hub_link(network.config, network.population, run).value_or(""));
+  warn_of_cut_times(run, warnings);
+  add_wall_warnings(network.config, run, warnings);
   return warnings;
 }
 

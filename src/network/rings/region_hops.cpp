@@ -16,10 +16,6 @@ std::vector<std::uint32_t> RegionHops::in_ring_order(std::span<const std::uint32
   return ring;
 }
 
-std::vector<RingHop> RegionHops::of_ring(std::span<const std::uint32_t> ring) const {
-  return of_step(ring, 1, {});
-}
-
 std::vector<double> RegionHops::crossings(std::span<const std::uint32_t> ring, std::size_t distance) const {
   std::vector<double> entering(options_.regions.size());
   for (std::size_t hop = 0; hop < ring.size(); ++hop)

@@ -25,9 +25,6 @@ class RegionHops {
   /// Orders nodes so that their ring enters each region once. Regions follow each other as their first nodes do.
   [[nodiscard]] std::vector<std::uint32_t> in_ring_order(std::span<const std::uint32_t> nodes) const;
 
-  /// \param ring nodes in the order in which pieces travel. \return [ring] the hop to each from the one before it.
-  [[nodiscard]] std::vector<RingHop> of_ring(std::span<const std::uint32_t> ring) const;
-
   /// [regions] how many hops enter each region, if each node of the ring sends to the one `distance` places after it.
   /// As many leave it. \param distance at most the size of the ring.
   [[nodiscard]] std::vector<double> crossings(std::span<const std::uint32_t> ring, std::size_t distance) const;

@@ -64,7 +64,7 @@ void RecordRound::complete_metrics(const ProtocolSetup& setup, RoundState& round
   record.metrics.set(kVirtualTime, factor * seconds(now));
   record.metrics.set(kDuration, factor * seconds(now - round.began));
   if (setup.take_uncounted_bytes) record.metrics.add(kBytes, setup.take_uncounted_bytes(now));
-  // In asynchronous runs, messages of this round's requests may still have faults later. run_network() adds them.
+  // In asynchronous runs, messages of this round's requests may still have faults later. The Simulation adds them.
   if (setup.message_faults != nullptr) note(*setup.message_faults, record);
 }
 
