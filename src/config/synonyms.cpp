@@ -81,7 +81,7 @@ constexpr std::array kSynonyms{
     Synonyms{"loss", "messageloss lossrate packetloss drop droprate"},
     Synonyms{"deadline", "timeout roundtimeout timelimit"},
     Synonyms{"aggregation", "aggregator defence defense strategy"},
-    Synonyms{"verification", "audit audits verify check checks spotcheck spotchecks take"},
+    Synonyms{"verification", "audit audits verify check checks spotcheck spotchecks"},
     Synonyms{"privacy", "dp differentialprivacy"},
     Synonyms{"budget", "epsilon eps"},
     Synonyms{"clip", "clipnorm clipping maxgradnorm maxnorm"},

@@ -5,19 +5,9 @@
 #include "stakemine/config/document.hpp"
 #include "stakemine/core/error.hpp"
 
-#include <array>
-
 #include <fmt/format.h>
 
 namespace stakemine::config {
-
-std::span<const std::pair<std::string_view, TableSeparator>> enum_names(TableSeparator) {
-  using Name = std::pair<std::string_view, TableSeparator>;
-  static constexpr std::array kNames{Name{",", TableSeparator::comma}, Name{";", TableSeparator::semicolon},
-                                     Name{"tab", TableSeparator::tab}, Name{"|", TableSeparator::bar},
-                                     Name{"spaces", TableSeparator::spaces}};
-  return kNames;
-}
 
 const ObjectDescription& TableFormat::description() {
   using Self = TableFormat;

@@ -10,7 +10,8 @@ stakemine_module(NAME input
     table/genesis_file.cpp table/inventory.cpp table/json_columns.cpp table/json_shapes.cpp table/json_table.cpp
     table/layout_cache.cpp table/log_formats.cpp table/matrix_layout.cpp table/nextflow_records.cpp
     table/ping_summary.cpp table/processor_count.cpp table/row_filter.cpp table/row_ledger.cpp table/slurm_rows.cpp
-    table/split_time.cpp table/table_header.cpp table/table_layout.cpp table/table_units.cpp table/task_times.cpp
+    table/split_time.cpp table/table_format.cpp
+    table/table_header.cpp table/table_layout.cpp table/table_units.cpp table/task_times.cpp
     table/trace_words.cpp table/unanswered_pings.cpp text/file_kinds.cpp text/input_file.cpp text/range.cpp
     text/units.cpp
   DEPENDS core

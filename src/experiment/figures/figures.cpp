@@ -7,6 +7,7 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/protocol/round_metrics.hpp"
 
+#include "experiment/config/old_formats.hpp"
 #include "experiment/figures/figure_table.hpp"
 
 #include <algorithm>
@@ -149,7 +150,8 @@ std::string pattern_of_figure(std::string_view path) {
 }
 
 const DescribedFigure* find_description(std::string_view path) {
-  const auto found = std::ranges::find(described_figures(), pattern_of_figure(path), &DescribedFigure::path);
+  const auto found =
+      std::ranges::find(described_figures(), pattern_of_figure(current_figure_name(path)), &DescribedFigure::path);
   return found == described_figures().end() ? nullptr : &*found;
 }
 

@@ -8,6 +8,7 @@
 #include "core/did_you_mean.hpp"
 #include "core/input_notes.hpp"
 #include "core/nearest_name.hpp"
+#include "experiment/config/old_formats.hpp"
 #include "experiment/figures/figures.hpp"
 #include "input/text/cell_text.hpp"
 #include "report/store/result_figures.hpp"
@@ -89,7 +90,7 @@ void check(const MetricConfig& metric, const std::string& place) {
     std::vector<std::string_view> columns;
     columns.emplace_back("round");
     for (const protocol::Metric& column : protocol::round_metrics()) {
-      if (column.name == metric.column) return;
+      if (column.name == experiment::current_figure_name(metric.column)) return;
       columns.push_back(column.name);
     }
     if (metric.column == "round") return;
@@ -229,7 +230,8 @@ void Metrics::append_work(const RunResult& result, std::vector<std::optional<dou
 void check_summary_number(const std::string& path, const std::string& place) {
   if (!own_figure_in(path).empty()) return;
   const std::vector<std::string_view> legal(summary_patterns().begin(), summary_patterns().end());
-  if (path.find('*') != std::string::npos || std::ranges::find(legal, pattern_of(path)) == legal.end())
+  const std::string pattern = pattern_of(experiment::current_figure_name(path));
+  if (path.find('*') != std::string::npos || std::ranges::find(legal, pattern) == legal.end())
     refuse_name(path, legal, place, "number of summary.json");
 }
 
