@@ -3,11 +3,16 @@
 
 import os
 import pathlib
+import sys
 import unittest
 
 import stakemine as sm
 
-OLD = pathlib.Path(__file__).resolve().parents[1] / "system/releases" / "0.15.0" / "folders"
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+
+from releases import stored_folders  # noqa: E402
+
+OLD = stored_folders("0.15.0")
 PLAIN = {
     "rounds": 2,
     "task": {"type": "synthetic", "shards": 40, "shard_work": "1 Gflop", "result_size": "10 MB"},

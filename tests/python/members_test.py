@@ -12,13 +12,11 @@ import subprocess
 import sys
 import tempfile
 import threading
-import types
 import unittest
 import warnings
 
 import numpy as np
 import stakemine as sm
-from stakemine import _session
 
 POLICY, REWARD, BEHAVIOR = "/allocation/policy", "/incentives/reward", "/miners/1/behavior"
 THREE = {
@@ -215,18 +213,6 @@ class Contracts(InFolder):
         np.testing.assert_array_equal(parameters("Replay"), parameters(replay))
         parameters("Replay", out=self.folder, on_round=stop)
         np.testing.assert_array_equal(parameters("Replay", out=self.folder, resume=True), parameters(replay))
-
-    def test_all_miners_continue_from_a_checkpoint_with_one_object(self):
-        def begin(exponent=0):
-            return _session.Session(lambda: Power(exponent), BEHAVIOR, None, is_ours=True, may_draw=False)
-
-        first, second = _session.MinerSessions(begin), _session.MinerSessions(begin)
-        old = begin(3)
-        old.code(None)
-        first.load(old.save())
-        self.assertEqual(first(types.SimpleNamespace(miner=0, tokens=2)), 8)
-        second.load(first.save())
-        self.assertEqual(second(types.SimpleNamespace(miner=1, tokens=2)), 8)
 
     def test_an_exception_in_the_last_payment_arrives(self):
         with self.assertRaises(ZeroDivisionError):

@@ -8,7 +8,6 @@ import sys
 import tempfile
 import unittest
 import warnings
-from unittest import mock
 
 import stakemine as sm
 

@@ -2,12 +2,16 @@
 """The folder of a study opens without its inputs and without its search."""
 
 import shutil
+import sys
 import unittest
 from pathlib import Path
 
 from study_case import StudyCase
 
-RELEASES = Path(__file__).resolve().parents[1] / "system/releases"
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from releases import stored_folders  # noqa: E402
+
 STAKE = {"type": "empirical", "path": "stakes.csv", "column": "stake"}
 NETWORK = {"seed": 1, "rounds": 2, "task": {"type": "synthetic"}, "miners": [{"count": 3, "stake": STAKE}]}
 AXES = [{"pointer": "/network/link/latency", "values": ["1 ms", "5 ms"]}]
@@ -24,7 +28,7 @@ class Folders(StudyCase):
         self.folder = self.folder.rename(self.folder.with_name("moved"))
 
     def test_every_study_draws_the_same_page_without_its_inputs(self):
-        shutil.copy(RELEASES / "0.5.0/folders/game.json", self.folder)
+        shutil.copy(stored_folders("0.5.0") / "game.json", self.folder)
         studies = {
             "sweep": ["sweep", "goal.json"],
             "sizing": ["plan", "goal.json"],
@@ -85,7 +89,7 @@ class Folders(StudyCase):
 
     def test_earlier_releases_keep_their_advice(self):
         for release, latency in (("0.3.0", "4us"), ("0.4.0", "4us"), ("0.5.0", "2ms")):
-            shutil.copytree(RELEASES / release / "folders/scale", self.folder / release)
+            shutil.copytree(stored_folders(release) / "scale", self.folder / release)
             for _ in ("from the tables", "from the page"):
                 self.call("report", release)
                 data = self.page_data(release)
@@ -94,7 +98,7 @@ class Folders(StudyCase):
 
     def test_earlier_sweeps_keep_their_page_without_their_base(self):
         for release in ("0.4.0", "0.5.0"):
-            shutil.copytree(RELEASES / release / "folders", self.folder, dirs_exist_ok=True)
+            shutil.copytree(stored_folders(release), self.folder, dirs_exist_ok=True)
             self.call("report", "sweep")
             before = self.page_data("sweep")
             (self.folder / "long.json").unlink()

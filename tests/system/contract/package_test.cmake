@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# Installs the build tree BUILD below SCRATCH. Then configures, builds and runs the program in SOURCE, those of earlier
-# releases and that of the manual with the installed package only. BUILD_TYPE is that of the releases' examples.
+# Installs the build tree BUILD below SCRATCH. Then configures, builds and runs the program in SOURCE, and the
+# programs of the manual, with the installed package only. BUILD_TYPE is that of the program in SOURCE.
 
 function(step description)
   execute_process(COMMAND ${ARGN} RESULT_VARIABLE status OUTPUT_VARIABLE output ERROR_VARIABLE output)
@@ -15,52 +15,21 @@ set(prefix ${SCRATCH}/prefix)
 step("installing" ${CMAKE_COMMAND} --install ${BUILD} --prefix ${SCRATCH}/before_the_move)
 file(RENAME ${SCRATCH}/before_the_move ${prefix})
 
-# Configures the project in `source`. Sets `name`, and `build` to its build folder.
-macro(configure_program source)
-  file(RELATIVE_PATH name ${tests} ${source})
-  set(build ${SCRATCH}/build/${name})
-  step("configuring ${name}" ${CMAKE_COMMAND} -S ${source} -B ${build} -G ${GENERATOR}
-    -DCMAKE_CXX_COMPILER=${COMPILER} -DCMAKE_PREFIX_PATH=${prefix} ${ARGN})
-endmacro()
-
-# Builds the project in `source`, runs its `program` and compares what it prints.
-function(check_program source program expected)
-  configure_program(${source} ${ARGN})
-  step("building ${name}" ${CMAKE_COMMAND} --build ${build})
-  step("running ${name}" ${CMAKE_COMMAND} -E chdir ${build} ${build}/${program})
-  if(NOT output MATCHES "${expected}")
-    message(FATAL_ERROR "${name} printed: ${output}")
-  endif()
-endfunction()
-
 get_filename_component(tests ${CMAKE_CURRENT_LIST_DIR}/../.. ABSOLUTE)
 if(BUILD_TYPE OR "$ENV{STAKEMINE_ALL_CASES}" STREQUAL "1")
   set(all_cases TRUE)
 endif()
-file(GLOB examples ${tests}/releases/*/example)
-set(built "")
-foreach(example IN LISTS examples SOURCE)
-  # Several releases have the same source, which is built only once.
-  file(SHA1 ${example}/main.cpp hash)
-  list(FIND built ${hash} place)
-  if(NOT all_cases)  # The program below uses the same functions.
-    configure_program(${example})
-    message("slow test skipped - the example programs of the releases")
-    break()
-  elseif(place EQUAL -1)
-    check_program(${example} outside_program "^10 miners, digest [0-9a-f]+\n$" -DCMAKE_BUILD_TYPE=${BUILD_TYPE})
-    list(APPEND built ${hash})
-  else()
-    configure_program(${example})
-  endif()
-endforeach()
-string(JOIN "\n" old_output
-  "^4 trials, 4 stored, means 4 and 6"
-  "3 rounds observed, checkpoints 0"
-  "accuracy 0.933333 after 7.49009 s, 0 lost messages, 0 s in vain"
-  "6 rounds, 0 without update, 97 of 97 messages, 15 lost shards, 42 results, 5.82349 s in vain"
-  "3 answers\n$")
-check_program(${tests}/releases/old_program old_program "${old_output}" -DCMAKE_UNITY_BUILD=ON)
+
+set(build ${SCRATCH}/outside)
+step("configuring the outside program" ${CMAKE_COMMAND} -S ${SOURCE} -B ${build} -G ${GENERATOR}
+  -DCMAKE_CXX_COMPILER=${COMPILER} -DCMAKE_PREFIX_PATH=${prefix} -DCMAKE_BUILD_TYPE=${BUILD_TYPE})
+step("building the outside program" ${CMAKE_COMMAND} --build ${build})
+step("running the outside program" ${build}/outside_program)
+if(NOT output MATCHES "^10 miners, digest [0-9a-f]+\n$")
+  message(FATAL_ERROR "the outside program printed: ${output}")
+endif()
+
+include(${CMAKE_CURRENT_LIST_DIR}/documented_api.cmake)
 
 # The program of the policy tutorial must find the package's configs. It runs from a temporary folder, because below the
 # checkout it would find those of the checkout.

@@ -122,7 +122,7 @@ TEST(IncludeRule, RefusesForbiddenModules) {
   const auto beside_the_sources = file("src/network/a.cpp", "  #  include <engine/lp.hpp>\n");
   EXPECT_THAT(include_violations(beside_the_sources, kDeclared),
               ElementsAre("src/network/a.cpp:2: network may not include engine"));
-  const auto engine = file("src/engine/a.cpp", "\n#include \"input/json/json.hpp\"\n");
+  const auto engine = file("src/engine/a.cpp", "\n#include \"config/reader.hpp\"\n");
   EXPECT_THAT(include_violations(engine, kDeclared), ElementsAre("src/engine/a.cpp:3: engine may not include config"));
   const auto unknown = file("src/utils/a.cpp", "");
   EXPECT_THAT(include_violations(unknown, kDeclared),
@@ -130,7 +130,7 @@ TEST(IncludeRule, RefusesForbiddenModules) {
 }
 
 TEST(IncludeRule, RefusesUndeclaredModules) {
-  const auto source = file("src/network/a.cpp", "#include \"input/json/json.hpp\"\n");
+  const auto source = file("src/network/a.cpp", "#include \"config/reader.hpp\"\n");
   EXPECT_THAT(include_violations(source, kDeclared),
               ElementsAre("src/network/a.cpp:2: network includes config, which its CMakeLists.txt does not declare"));
 }

@@ -11,8 +11,10 @@ import time
 import unittest
 from pathlib import Path
 
+from releases import stored_folders
+
 PROGRAM = str(Path(sys.argv.pop(1)).resolve())
-RELEASE = Path(__file__).resolve().parents[1] / "releases/0.15.0/folders"
+RELEASE = stored_folders("0.15.0")
 NETWORK = {"seed": 1, "rounds": 2, "task": "synthetic", "miners": [{"count": 3}], "runtime": {"threads": 1}}
 GOAL = {
     "base": "network.json",

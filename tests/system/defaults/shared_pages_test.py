@@ -15,10 +15,10 @@ import urllib.request
 from pathlib import Path
 
 from data_case import NO_BASELINES, PROGRAM, DataCase
+from releases import stored_folders
 
 MARKS = re.compile(r"secret|quill|98765|9\.876e|/proc/self", re.IGNORECASE)
 PROJECT = "secret O'Secret, \"secret\" trial"  # A config and a command must escape this name.
-RELEASES = Path(__file__).resolve().parents[1] / "releases"
 DATA = {"type": "csv", "path": "visits.csv", "label": "outcome", "text_columns": ["diagnosis"]}
 MINERS = [{"name": "a/b", "count": 1}, {"name": "/rack/one.gpu", "count": 2}]
 GAME = {"deviations": [], "repairs": [], "coalitions": False, "dynamics": False, "pairs": 64}
@@ -237,7 +237,7 @@ class Comparisons(PageCase):
 class EarlierReleases(PageCase):
     def test_their_folders(self):
         for release in ("0.1.0", "0.6.0", "0.15.0"):
-            shutil.copytree(RELEASES / release / "folders", self.project, dirs_exist_ok=True)
+            shutil.copytree(stored_folders(release), self.project, dirs_exist_ok=True)
             for name in ("model", "sweep", "scale", "stress", "design-plan", "field-plan", "incentives"):
                 stored = self.project / name
                 if not (stored / "manifest.json").exists():

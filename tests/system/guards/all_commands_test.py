@@ -16,6 +16,7 @@ import time
 import warnings
 
 from program import LONGEST_S, PROGRAM, ProgramTest, main, needs, some_of
+from releases import stored_folders
 
 # The commands that write a folder: their arguments, and more of them that make the work last. A second word
 # names another form of a command.
@@ -34,7 +35,6 @@ WRITERS = {
     "incentives": (["network.json"], ["--set", f"/game/deviations/0/axes={json.dumps([MANY_WAYS])}"]),
 }
 STUDIES = [name for name in WRITERS if name not in ("run", "stress")]
-RELEASE = pathlib.Path(__file__).resolve().parents[1] / "releases/0.4.0/folders"
 
 RED = "\x1b[31m\x9b1m\r\x07"
 NAME = f"a{RED}\nbroken"
@@ -253,7 +253,7 @@ class AllCommands(ProgramTest):
             self.make("plan", "--force", status=status)
 
     def test_findings_of_the_user_stay_beside_a_study_of_an_earlier_release(self):
-        shutil.copytree(RELEASE, self.folder, dirs_exist_ok=True)
+        shutil.copytree(stored_folders("0.4.0"), self.folder, dirs_exist_ok=True)
         self.write("sweep/findings.json", "mine")
         refusal = self.call("sweep", "grid.json", "--out", "sweep", "--force", status=2).stderr
         self.assertIn("findings.json: is yours", refusal)

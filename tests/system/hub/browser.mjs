@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import {execFileSync, spawn} from 'node:child_process';
 import {once} from 'node:events';
-import {existsSync, mkdtempSync, readFileSync, rmSync, statSync} from 'node:fs';
+import {existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join, resolve} from 'node:path';
 import {createInterface} from 'node:readline';
@@ -16,6 +16,14 @@ import {recordCalls} from './function_calls.mjs';
 export const program = resolve(process.argv[2]), root = fileURLToPath(new URL('../../..', import.meta.url));
 export const config = join(root, 'configs/quickstart.json'), folder = mkdtempSync(join(tmpdir(), 'stakemine-pages-'));
 export const stakemine = (...options) => execFileSync(program, options, {cwd: folder, stdio: 'pipe', encoding: 'utf8'});
+export const archives = join(root, 'tests/system/releases/archives');
+// Unpacks the folders that a release has stored, and returns their parent.
+export function storedFolders(release) {
+  const parent = join(folder, 'stored', release);
+  mkdirSync(parent, {recursive: true});
+  execFileSync('tar', ['-xmf', join(archives, `${release}.tar.gz`), '-C', parent]);
+  return parent;
+}
 export const problems = [];  // errors of scripts, what a security policy refused, and texts such as "NaN"
 
 // Returns these tests for runTests() if all cases are tried, or if the command line selects tests.

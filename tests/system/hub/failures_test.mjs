@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import {spawnSync} from 'node:child_process';
 import {cpSync, existsSync, readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {config, folder, open, problems, program, root, runTests, stakemine} from './browser.mjs';
+import {config, folder, open, problems, program, runTests, stakemine, storedFolders} from './browser.mjs';
 
 const texts = (page, selector) => page.$$eval(selector, (all) => all.map((node) => node.textContent));
 
@@ -51,7 +51,7 @@ await runTests({
 
   // `report` draws this old study from the data in its page. The data of a run make its sections fail.
   'no figures are saved from a page with a failed section'() {
-    cpSync(join(root, 'tests/system/releases/0.5.0/folders/incentives'), join(folder, 'old'), {recursive: true});
+    cpSync(join(storedFolders('0.5.0'), 'incentives'), join(folder, 'old'), {recursive: true});
     stakemine('run', config, '--rounds', '2', '--out', 'short');
     cpSync(join(folder, 'short/report.html'), join(folder, 'old/report.html'));
     const {status, stderr} = spawnSync(program, ['report', 'old', '--figures', 'paper'], {cwd: folder});

@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict';
 import {cpSync, readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {config, downloaded, folder, open, press, problems, root, runTests, stakemine, startHub} from './browser.mjs';
+import {config, downloaded, folder, open, press, problems, runTests, stakemine, startHub, storedFolders}
+  from './browser.mjs';
 
 const runs = join(folder, 'runs');
 for (const [name, rate] of [['slow', 0.05], ['usual', 0.5], ['fast', 2]])
@@ -165,7 +166,7 @@ await runTests({
 
   async 'a run of an earlier release keeps its defaults'() {
     const old = join(folder, 'old-runs'), file = join(old, 'star', 'config.json');
-    cpSync(join(root, 'tests/system/releases/0.15.0/folders/plain-star'), join(old, 'star'), {recursive: true});
+    cpSync(join(storedFolders('0.15.0'), 'plain-star'), join(old, 'star'), {recursive: true});
     const page = await openEditor(old, 'star');
     await press(page, slider('/network/link/latency'), 'End');
     await press(page, slider('/network/hub/bandwidth'), 'Home');

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import {execFileSync} from 'node:child_process';
 import {cpSync, existsSync, readFileSync, readdirSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {folder, program, root, runTests, slow, stakemine} from './browser.mjs';
+import {archives, folder, program, root, runTests, slow, stakemine, storedFolders} from './browser.mjs';
 import {usePage} from './use_page.mjs';
 
 let names = 0;
@@ -262,8 +262,8 @@ const studies = {
 
 // Some stored configs name their files relative to the current folder. Old pages of `incentives` are never rewritten.
 function storedBy(release) {
-  const stored = join(root, 'tests/system/releases', release, 'folders');
   return async () => {
+    const stored = storedFolders(release);
     cpSync(stored, join(folder, release), {recursive: true});
     const results = readdirSync(stored).filter((name) => existsSync(join(stored, name, 'report.html')));
     for (const name of results) {
@@ -282,7 +282,7 @@ function withoutResult(out) {
   return out;
 }
 
-const releases = readdirSync(join(root, 'tests/system/releases')).filter((name) => /^\d/.test(name));
+const releases = readdirSync(archives).map((name) => name.replace('.tar.gz', ''));
 const oldResults = {
   ...Object.fromEntries(releases.map((release) => [`the results of release ${release}`, storedBy(release)])),
 

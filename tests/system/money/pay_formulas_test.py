@@ -171,7 +171,7 @@ class Offences(unittest.TestCase):
 
     def test_checks_do_not_remove_the_penalty_for_invalid_updates(self) -> None:
         miners = [group("a", 4), group("bad", behavior="infinite")]
-        protocols = ({}, AUDIT_ALL, {"verification": "majority"})
+        protocols = ({}, AUDIT_ALL, {"replication": {"copies": 3}})
         for protocol, kind in [*((protocol, "invalid_result") for protocol in protocols), (AUDIT_ALL, "wrong_result")]:
             run = Run(rounds=1, task=LEARNING, miners=miners, protocol=protocol, incentives={"slashing": {kind: 0.5}})
             self.assertEqual(run.offences[kind]["slashed"], 50 * TOKEN)

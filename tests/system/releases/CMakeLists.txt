@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Tests that what earlier releases offered and stored keeps working. tools/add_release adds a release. The test
-# package.outside_program compiles the programs of the releases.
+# Tests that the documented names stay, and that the folders of all releases open. tools/add_release adds a release.
 if(STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the program.
   return()
 endif()
@@ -12,7 +11,7 @@ if(NOT Python_EXECUTABLE)
   return()
 endif()
 
-set(environment PYTHONDONTWRITEBYTECODE=1 CXX=${CMAKE_CXX_COMPILER} STAKEMINE_IMITATED_SYSTEM=$<TARGET_FILE:imitated_system>)
+set(environment PYTHONDONTWRITEBYTECODE=1 STAKEMINE_IMITATED_SYSTEM=$<TARGET_FILE:imitated_system>)
 if(TARGET stakemine_python)
   list(APPEND environment "PYTHONPATH=$<TARGET_FILE_DIR:stakemine_python>/..")
 endif()

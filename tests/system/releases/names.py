@@ -1,8 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Finds the names that a version of stakemine offers. names_test.py compares them with those of releases."""
+"""Finds the names that a version of stakemine offers. names_test.py compares them with the documented ones."""
 
 import ast
-import csv
 import http.client
 import json
 import re
@@ -14,13 +13,6 @@ from pathlib import Path
 from typing import Any
 
 SCHEMAS = {"config": [], "sweep": ["--sweep"], "stress": ["--stress"]}
-PAGES = ["GET /", "GET /network"]
-
-
-def releases() -> list[Path]:
-    """The folders of the recorded releases, the oldest first. As text, 0.10.0 would come before 0.2.0."""
-    folders = (folder.parent for folder in Path(__file__).resolve().parent.glob("*/folders"))
-    return sorted(folders, key=lambda folder: [int(number) for number in folder.name.split(".")])
 
 
 def output_of(program: Path, *arguments: str) -> str:
@@ -38,9 +30,6 @@ def config_keys(program: Path) -> set[str]:
             yield from walk(definitions[name], path, definitions, seen | {name})
         for value in node.get("enum", []):
             yield f"{path}={value}"
-        if node.get("deprecated"):  # The schema has the values of an old key only in its description.
-            for value in re.findall(r'"(\w+)" is now', node.get("description", "")):
-                yield from (f"{path}={value}", f"{path}/*={value}")
         for option in node.get("anyOf", []) + node.get("oneOf", []) + node.get("allOf", []):
             yield from walk(option, path, definitions, seen)
         for elements in ("items", "additionalProperties"):
@@ -104,38 +93,9 @@ def is_answered(link: urllib.parse.SplitResult, method: str, path: str) -> bool:
     return answer(path) not in (answer("/unknown"), answer("/api/unknown"))
 
 
-def columns(folders: Path) -> set[str]:
-    """The columns of the CSV files and the keys of summary.json, in the folders of write_folders.py."""
-
-    def keys(value: Any, path: str) -> Iterator[str]:
-        if isinstance(value, dict):
-            for key, child in value.items():
-                yield f"{path}/{key}"
-                yield from keys(child, f"{path}/{key}")
-        elif isinstance(value, list):
-            for child in value:
-                yield from keys(child, f"{path}/*")
-
-    names: set[str] = set()
-    for file in folders.glob("*/*"):
-        place = file.relative_to(folders).as_posix()
-        if place.startswith(("killed-", "interrupted-")):
-            continue
-        if file.suffix == ".csv":
-            names.update(f"{place} {column}" for column in next(csv.reader(file.read_text().splitlines()), []))
-        elif file.name == "summary.json":
-            names.update(keys(json.loads(file.read_text()), f"{place} "))
-    return names
-
-
-def headers(source: Path) -> set[str]:
-    roots = (source / "include", source / "include/compat")
-    return {file.relative_to(root).as_posix() for root in roots for file in root.glob("stakemine/**/*.hpp")}
-
-
-def cmake_targets(build: Path) -> set[str]:
-    text = "".join(file.read_text() for file in build.glob("CMakeFiles/Export/**/stakemine-targets.cmake"))
-    return set(re.findall(r"add_(?:library|executable)\((stakemine::\w+)", text))
+def results(program: Path) -> set[str]:
+    """The paths of summary.json and the columns of rounds.csv."""
+    return set(re.findall(r"^\| `([^`]+)` \|", output_of(program, "list", "results"), re.MULTILINE))
 
 
 def python_names(source: Path) -> set[str]:

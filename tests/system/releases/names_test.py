@@ -1,92 +1,86 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Fails if a name that a release offered has disappeared. The argument is the program, in its build folder."""
+"""Fails if a documented name has disappeared. The argument is the program.
 
-import json
+documented_names.txt lists these names. `names_test.py PROGRAM --update` adds the new keys, flags, results and names of
+Python. Delete a name only with a step in docs/reference/upgrading.md.
+"""
+
 import pathlib
 import re
-import shutil
 import sys
 import tempfile
 import unittest
 
 import names
-import write_folders
 
 PROGRAM = pathlib.Path(sys.argv.pop(1)).resolve()
-HERE = pathlib.Path(__file__).resolve().parent
-SOURCE = HERE.parents[1]
-RELEASES = [release for release in names.releases() if (release / "names").exists()]
-# docs/reference/upgrading.md has the step for each of these keys.
-REMOVED = re.compile(r"/(client_draw|scale_rating_deadline)\b")
+LIST = pathlib.Path(__file__).resolve().with_name("documented_names.txt")
+SOURCE = LIST.parents[3]
+OFFERED = {
+    "key": lambda: names.config_keys(PROGRAM),
+    "command": lambda: names.commands(PROGRAM),
+    "result": lambda: names.results(PROGRAM),
+    "python": lambda: names.python_names(SOURCE),
+}
 
 
-def listed(release, kind):
-    lines = (release / "names" / f"{kind}.txt").read_text().splitlines()
-    return {name for name in lines if not REMOVED.search(name)}
+def listed(kind):
+    return set(re.findall(f"^{kind} (.*)", LIST.read_text(), re.MULTILINE))
+
+
+def update():
+    lines = LIST.read_text().splitlines()
+    comments = [line for line in lines if line.startswith("#")]
+    new = {f"{kind} {name}" for kind, offered in OFFERED.items() for name in offered()}
+    LIST.write_text("\n".join([*comments, *sorted(new.union(lines).difference(comments))]) + "\n")
+
+
+def unreached_headers(include, promised):
+    """The installed headers that none of the promised ones needs."""
+    reached, waiting = set(), list(promised)
+    while waiting:
+        header = waiting.pop()
+        if header not in reached:
+            reached.add(header)
+            waiting += re.findall(r'^#include ["<]stakemine/(.*)[">]', (include / header).read_text(), re.MULTILINE)
+    return {file.relative_to(include).as_posix() for file in include.rglob("*.hpp")} - reached
 
 
 class Names(unittest.TestCase):
     maxDiff = None
 
-    def check(self, kind, offered, releases=RELEASES):
-        self.assertTrue(any(listed(release, kind) for release in releases), f"no release lists {kind}")
-        for release in releases:
-            with self.subTest(release=release.name):
-                self.assertEqual(sorted(listed(release, kind) - offered), [], f"these {kind} have disappeared")
+    def check(self, kind, offered):
+        self.assertTrue(listed(kind), f"the list has no {kind}")
+        self.assertEqual(sorted(listed(kind) - offered), [], "these names have disappeared")
 
-    def test_config_keys_and_values(self):
-        self.check("keys", names.config_keys(PROGRAM))
-
-    def test_commands_and_flags(self):
-        self.check("commands", names.commands(PROGRAM))
+    def test_keys_commands_results_and_python(self):
+        for kind, offered in OFFERED.items():
+            with self.subTest(kind):
+                self.check(kind, offered())
 
     def test_routes(self):
         unknown = {"GET /other", "GET /api/other", "POST /api/other"}
-        routes = unknown.union(*(listed(release, "routes") for release in RELEASES))
-        answered = names.answered_routes(PROGRAM, routes)
+        answered = names.answered_routes(PROGRAM, unknown | listed("route"))
         self.assertEqual(answered & unknown, set())
-        self.check("routes", answered)
+        self.check("route", answered)
 
-    def test_columns_and_summary_keys(self):
-        for release in RELEASES:
-            with tempfile.TemporaryDirectory() as scratch:
-                for file in (release / "folders").iterdir():
-                    if file.is_file():
-                        shutil.copy(file, scratch)
-                if any("/course/" in name for name in listed(release, "columns")):
-                    # A load of 20 ms has a speed over time only if the machine happens to be busy.
-                    load = pathlib.Path(scratch, "load.json")
-                    load.write_text(json.dumps(json.loads(load.read_text()) | {"duration": "2 s"}))
-                for folder in sorted({name.partition("/")[0] for name in listed(release, "columns")}):
-                    write_folders.write_folder(PROGRAM, pathlib.Path(scratch), folder)
-                offered = names.columns(pathlib.Path(scratch))
-                # Some keys are written only for an attack that passes, a warning, a round without an update, or a wait
-                # for a straggler.
-                slow = {"speed": "100 flop/s", "slowdown": {"type": "lognormal", "sigma": 0.5}}
-                for folder, name, change in (
-                    ("run", "faults", {"protocol": {"deadline": "600 ms", "verification": "audit"}}),
-                    ("run", "faults", {"faults": {"loss": {"rate": "90 %"}}, "warnings": ["a guess"]}),
-                    ("model", "model", {"miners": [{"count": 5}, slow]}),
-                    ("validators", "validators", {"miners": [{"count": 5}, slow]}),
-                ):
-                    if pathlib.Path(scratch, folder).exists():
-                        config = pathlib.Path(scratch, f"{name}.json")
-                        stored = json.loads((release / "folders" / config.name).read_text())
-                        config.write_text(json.dumps(stored | change))
-                        shutil.rmtree(pathlib.Path(scratch, folder))
-                        write_folders.write_folder(PROGRAM, pathlib.Path(scratch), folder)
-                        offered |= names.columns(pathlib.Path(scratch))
-                self.check("columns", offered, [release])
+    def test_the_manual_lists_the_promised_headers(self):
+        section = (SOURCE / "docs/code/cpp.md").read_text().partition("\n## Headers\n")[2].partition("\n## ")[0]
+        self.assertEqual(set(re.findall(r"`(?:stakemine/)?([\w/]+\.hpp)`", section)), listed("header"))
 
-    def test_headers(self):
-        self.check("headers", names.headers(SOURCE))
+    def test_only_what_the_promised_headers_need_is_installed(self):
+        unneeded = unreached_headers(SOURCE / "include/stakemine", listed("header"))
+        self.assertEqual(sorted(unneeded), [], "move them to src")
 
-    def test_cmake_targets(self):
-        self.check("targets", names.cmake_targets(PROGRAM.parents[2]))
-
-    def test_python_names(self):
-        self.check("python", names.python_names(SOURCE))
+    def test_an_unreached_header_is_found(self):
+        with tempfile.TemporaryDirectory() as folder:
+            for name, text in (("a", '#include "stakemine/b.hpp"'), ("b", ""), ("c", "")):
+                pathlib.Path(folder, f"{name}.hpp").write_text(text)
+            self.assertEqual(unreached_headers(pathlib.Path(folder), ["a.hpp"]), {"c.hpp"})
 
 
 if __name__ == "__main__":
-    unittest.main()
+    if "--update" in sys.argv:
+        update()
+    else:
+        unittest.main()

@@ -22,12 +22,11 @@ import urllib.request
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "support"))
 
-from names import releases  # noqa: E402
 from needs import skip_without  # noqa: E402
+from releases import RELEASES, stored_folders  # noqa: E402
 from write_folders import CUTS, PLAIN, PLANS, STUDIES  # noqa: E402
 
 PROGRAM = sys.argv.pop(1)
-RELEASES = [release / "folders" for release in releases()]
 CORRECTED = pathlib.Path(__file__).resolve().parent / "corrected"
 IS_UPDATING = "--update" in sys.argv
 RUNS = ["run", "validators", "model", "interrupted-run"]
@@ -51,12 +50,18 @@ for release in ("0.6.0", "0.7.0", "0.8.0", "0.9.0"):
 # on unscaled features, and no correct update that is rejected.
 NAMES_OF_OLD_DEFAULTS = {
     **dict.fromkeys(("field-plan", "design-plan", "goal-sweep", "advised-scale"), {("findings.json", "warning")}),
-    "model": {("findings.json", "this run")},
+    "model": {("findings.json", "this run"), ("findings.json", "outcome")},
     "count-plan": {("findings.json", "verification")},
 }
 # A stress test has these names only if it lasts long enough, or if the machine is busy.
 NAMES_BY_CHANCE = {("findings.json", topic) for topic in ("cpu", "length", "unchecked")} | {
     ("summary.json", f"/cells/*/course/*/{key}") for key in ("elapsed_s", "messages_a_second")
+}
+# docs/reference/upgrading.md has the step for these names.
+REMOVED_NAMES = {
+    ("rounds.csv", "vain_s"),
+    ("summary.json", "/faults/vain_s"),
+    ("summary.json", "/faults/fallen_behind_s"),
 }
 OTHER_MATH = "was computed with another math library"
 NOT_REPEATED = "cannot be repeated"
@@ -102,11 +107,23 @@ def lost_names(before, now):
     return {tuple(line.split(maxsplit=1)) for line in listed[1].splitlines()} if listed else set()
 
 
+def hidden_topics(name):
+    """The findings of this folder that a release stored without printing them. They are no longer written."""
+    files = (stored_folders(release) / name / "findings.json" for release in RELEASES)
+    findings = (finding for file in files if file.exists() for finding in read_json(file))
+    return {("findings.json", finding["topic"]) for finding in findings if "shown" in finding}
+
+
+def command_of(name, out):
+    """The command that wrote a folder, with another output folder."""
+    words = read_json(f"{name}/manifest.json")["command_line"][1:]
+    words[words.index("--out") + 1] = out
+    return words
+
+
 def repeat(name, *more):
     """Repeats the command that wrote a folder, and returns the new folder."""
-    words = read_json(f"{name}/manifest.json")["command_line"][1:]
-    words[words.index("--out") + 1] = f"{name}-again"
-    stakemine(*words, *more)
+    stakemine(*command_of(name, f"{name}-again"), *more)
     return f"{name}-again"
 
 
@@ -119,13 +136,13 @@ def rewrite_rows(path, change):
 
 
 class Release:
-    folders = None
+    release = None
 
     def setUp(self):
         scratch = tempfile.TemporaryDirectory()
         self.addCleanup(scratch.cleanup)
         self.addCleanup(os.chdir, "/")
-        os.chdir(shutil.copytree(self.folders, pathlib.Path(scratch.name) / "folders"))
+        os.chdir(shutil.copytree(stored_folders(self.release), pathlib.Path(scratch.name) / "folders"))
         stakemine("run", "long.json", "--out", "fresh")
         manifest = read_json("run/manifest.json")
         stored = manifest.get("results_version", 1 if manifest["version"] == "0.1.0" else 2)
@@ -138,7 +155,8 @@ class Release:
     def assert_opens(self, name):
         """The only message is that of another math library, if this machine has another one than the folder."""
         lines = stakemine("report", name).stderr.splitlines()
-        self.assertEqual([OTHER_MATH in line for line in lines], [True] if self.has_other_math else [], lines)
+        has_other_math = read_json(f"{name}/manifest.json").get("math_library") not in (None, self.own_math)
+        self.assertEqual([OTHER_MATH in line for line in lines], [True] if has_other_math else [], lines)
 
     def assert_same_cells(self, stored, now, *, is_exact=True):
         """Last digits may differ, unless the folder is known to have this machine's math library."""
@@ -146,7 +164,7 @@ class Release:
         self.assertEqual(len(stored), len(now))
         for old_row, new_row in zip(stored, now):
             for column, old in old_row.items():
-                new = new_row[column]
+                new = new_row["idle_wait_s" if column == "vain_s" else column]
                 if needs_same_bits or not (column == "digest" or are_close(old, new)):
                     self.assertEqual(old, new, column)
 
@@ -186,7 +204,7 @@ class Release:
                 if len(digests) == 2 and not self.has_same_version:
                     self.assertIn(NOT_REPEATED, messages)
                 before, now = read_rows(f"{name}/rounds.csv"), read_rows(f"{name}-again/rounds.csv")
-                corrected = CORRECTED / f"{self.folders.parent.name}-{name}.csv"
+                corrected = CORRECTED / f"{self.release}-{name}.csv"
                 if IS_UPDATING:
                     self.update_correction(corrected, before, now)
                 if corrected.exists():
@@ -202,9 +220,9 @@ class Release:
         studies = ["sweep", "scale", "stress", *PLANS, *STUDIES]
         for name in filter(os.path.exists, ["run", "validators", "model", *studies]):
             with self.subTest(name):
-                corrected = CORRECTED_NAMES.get((self.folders.parent.name, name), set())
-                corrected = corrected | NAMES_OF_OLD_DEFAULTS.get(name, set())
-                lost = lost_names(name, repeat(name)) - corrected - NAMES_BY_CHANCE
+                corrected = CORRECTED_NAMES.get((self.release, name), set())
+                corrected = corrected | NAMES_OF_OLD_DEFAULTS.get(name, set()) | hidden_topics(name)
+                lost = lost_names(name, repeat(name)) - corrected - NAMES_BY_CHANCE - REMOVED_NAMES
                 for seed in range(4, 12):  # Only some seeds let an attack pass the checks.
                     if name == "run" and lost:
                         lost &= lost_names(name, repeat(name, "--force", f"--seed={seed}"))
@@ -326,14 +344,18 @@ class Release:
 
 
 class ReleaseWithPlans(Release):
+    def plans(self):
+        """0.4.0 has only the plan of one field."""
+        return [name for name in (*PLANS, "count-plan") if os.path.exists(name)]
+
     def test_plans_open_with_their_answers(self):
-        for name in [*PLANS, *(f"interrupted-{plan}" for plan in PLANS)]:
+        for name in [*self.plans(), *(f"interrupted-{plan}" for plan in self.plans())]:
             with self.subTest(name):
                 stored = contents(name, "*.csv"), read_json(f"{name}/summary.json")
                 stakemine("report", name)
                 self.assertIn("<script", pathlib.Path(name, "report.html").read_text())
                 self.assertEqual((contents(name, "*.csv"), read_json(f"{name}/summary.json")), stored)
-        for name in PLANS:
+        for name in self.plans():
             self.assertEqual(stakemine("diff", name, name).stdout, "equal\n")
             self.assert_opens(f"{name}/meets")
 
@@ -342,19 +364,50 @@ class ReleaseWithPlans(Release):
             import stakemine as sm
         except ImportError:
             skip_without(self, "the Python module")
-        for name in PLANS:
+        for name in self.plans():
             self.assertEqual(len(sm.open(name).tables["plan"]), len(read_rows(f"{name}/plan.csv")))
 
-    def test_interrupted_plans_resume_and_no_trial_is_lost(self):
-        for name, command in PLANS.items():
+    def test_unfinished_plans_resume_and_no_trial_is_lost(self):
+        for name in self.plans():
+            whole = read_rows(f"{repeat(name)}/plan.csv")
+            for folder in pathlib.Path().glob(f"*ed-{name}"):
+                with self.subTest(folder.name):
+                    journal = (folder / "trials.journal").read_bytes()
+                    messages = stakemine(*command_of(name, folder), "--resume").stderr
+                    self.assertEqual(read_rows(folder / "plan.csv"), whole)
+                    self.assertNotRegex(messages, "--force|damaged")
+                    kept = folder if self.has_same_results else folder / "old-1"
+                    self.assertTrue((kept / "trials.journal").read_bytes().startswith(journal))
+
+
+class ReleaseWithOldNames:
+    """These folders have keys and metrics that releases up to 0.15.0 accepted, such as `take`, `weighs` and `vain_s`."""
+
+    def test_they_open_unchanged(self):
+        for name in ("majority-run", "majority-scale", "majority-sweep", "old-names-run", "old-names-sweep"):
             with self.subTest(name):
-                folder = pathlib.Path(f"interrupted-{name}")
-                journal = (folder / "trials.journal").read_bytes()
-                messages = stakemine(*command, "--out", folder, "--resume").stderr
-                self.assertEqual(read_rows(folder / "plan.csv"), read_rows(f"{repeat(name)}/plan.csv"))
-                self.assertNotRegex(messages, "--force|damaged")
-                kept = folder if self.has_same_results else folder / "old-1"
-                self.assertTrue((kept / "trials.journal").read_bytes().startswith(journal))
+                stored = contents(name, "*.csv")
+                self.assert_opens(name)
+                self.assertIn("<script", pathlib.Path(name, "report.html").read_text())
+                self.assertEqual(contents(name, "*.csv"), stored)
+                self.assertRegex(stakemine("diff", name, name).stdout, "^equal")
+
+    def test_a_stored_config_gets_the_names_of_today(self):
+        shutil.copy("weighed.json", "sweep/stored-base.json")
+        replace_in("sweep/manifest.json", rb'"sweep.json"', b'"stored-base.json"')
+        for out, stored in (("again", "old-names-run/config.json"), ("base", "sweep/stored-base.json")):
+            stakemine("run", stored, "--out", out)
+            config = read_json(f"{out}/config.json")
+            self.assertEqual(config["protocol"]["reputation"]["applies_to"], ["allocation", "aggregation"])
+            self.assertEqual(config["stop_when"], "idle_wait_s >= 100 s")
+
+    def test_a_majority_of_replicated_copies_is_not_repeated_with_another_rule(self):
+        messages = stakemine("run", "majority-run/config.json", "--out", "again", status=2).stderr
+        self.assertRegex(messages, f"(?s)verification.*{NOT_REPEATED}")
+
+    def test_a_users_config_is_told_the_names_of_today(self):
+        self.assertIn("applies_to", stakemine("validate", "weighed.json", status=2).stderr)
+        self.assertIn("verification", stakemine("validate", "copies.json", status=2).stderr)
 
 
 class ReleaseWithAllStudies(ReleaseWithPlans):
@@ -440,9 +493,10 @@ for release in RELEASES:
         ("field-plan", ReleaseWithPlans),
         ("run", Release),
     )
-    tests = next(tests for folder, tests in kinds if (release / folder).exists())
-    class_name = "Release_" + release.parent.name.replace(".", "_")
-    globals()[class_name] = type(class_name, (tests, unittest.TestCase), {"folders": release})
+    tests = next(tests for folder, tests in kinds if (stored_folders(release) / folder).exists())
+    class_name = "Release_" + release.replace(".", "_")
+    old_names = (ReleaseWithOldNames,) if (stored_folders(release) / "old-names-run").exists() else ()
+    globals()[class_name] = type(class_name, (*old_names, tests, unittest.TestCase), {"release": release})
 
 
 class Comparison(unittest.TestCase):
@@ -450,7 +504,7 @@ class Comparison(unittest.TestCase):
         scratch = tempfile.TemporaryDirectory()
         self.addCleanup(scratch.cleanup)
         self.addCleanup(os.chdir, "/")
-        os.chdir(shutil.copytree(RELEASES[-1].parents[1] / "0.7.0/folders", pathlib.Path(scratch.name) / "folders"))
+        os.chdir(shutil.copytree(stored_folders("0.7.0"), pathlib.Path(scratch.name) / "folders"))
 
     def test_a_planted_loss_of_each_kind_of_name_is_found(self):
         now = repeat("model")
@@ -508,7 +562,7 @@ class Comparison(unittest.TestCase):
 
 @unittest.skipUnless("STAKEMINE_IMITATED_SYSTEM" in os.environ, "ctest names the library that imitates other math")
 class LatestReleaseOnAnotherMachine(Release, unittest.TestCase):
-    folders = RELEASES[-1]
+    release = RELEASES[-1]
 
     def setUp(self):
         library = os.environ["STAKEMINE_IMITATED_SYSTEM"]

@@ -112,10 +112,9 @@ class Commands(unittest.TestCase):
         options = [self.write(f"{name}.json", config), *arguments, "--out", "out", "--threads", "1"]
         shutil.rmtree(self.out, ignore_errors=True)
         self.text = self.program(name, *options, status=status).stdout
-        stored = laws.read_json(self.out / "findings.json")
-        self.findings = [finding for finding in stored if finding.get("shown", True)]
+        self.findings = laws.read_json(self.out / "findings.json")
         self.answer = laws.answer_of(self.findings)
-        self.assertEqual(laws.own_figures(self.out, stored) + laws.readable(self.text), [])
+        self.assertEqual(laws.own_figures(self.out, self.findings) + laws.readable(self.text), [])
         shown = [figure["text"] for figure in laws.verdict_of(self.findings)["figures"]]
         # A plan leaves the warnings of other values than its answer to the page, unless their runs have failed.
         shown += [text for text in self.findings_of("warning") if name != "plan" or "a run failed" in text]

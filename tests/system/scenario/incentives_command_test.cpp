@@ -2,6 +2,7 @@
 // Runs `stakemine incentives` like a user: checks its files, its JSON, interruptions and errors.
 #include "support/one_line.hpp"
 #include "support/program.hpp"
+#include "support/releases.hpp"
 
 #include <csignal>
 
@@ -178,7 +179,7 @@ TEST_F(Incentives, SaysFirstThatTheNetworkFailsAndAdvisesNothing) {
 
 // That release asked for its runs in another order.
 TEST_F(Incentives, TheJournalOfAnOlderReleaseIsSetAside) {
-  const std::filesystem::path old = std::filesystem::path{STAKEMINE_SOURCE_DIR} / "tests/system/releases/0.2.0/folders";
+  const std::filesystem::path old = test::stored_folders("0.2.0", folder_.path());
   std::filesystem::copy(old / "incentives", folder_ / "old");
   config_ = json::parse(read_file(old / "game.json"));
   const Outcome outcome = play("old", {"--resume"});

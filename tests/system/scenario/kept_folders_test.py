@@ -16,13 +16,14 @@ from pathlib import Path
 sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
 
 from needs import needs  # noqa: E402
+from releases import stored_folders  # noqa: E402
 
 PROGRAM, FAULTY_DISK = (str(Path(sys.argv.pop(1)).resolve()) for _ in range(2))
 NETWORK = {"seed": 1, "rounds": 8, "task": "synthetic", "miners": [{"count": 4}]}
 RUN = ("run", "network.json", "--checkpoint-every", "0")
 SCALE = ("scale", "network.json", "--nodes", "4", "--no-advice")
 PLAN = ("plan", "network.json", "--least", "/miners/0/count=3,4", "--require", "round_s <= 1 h", "--seeds", "2")
-OLD = TESTS / "releases/0.9.0/folders"
+OLD = stored_folders("0.9.0")
 GROUP = 4321 if os.geteuid() == 0 else max([os.getegid(), *os.getgroups()])
 UNSHARE = ["unshare", "--mount", *([] if os.geteuid() == 0 else ["--map-root-user"])]
 CAN_MOUNT = shutil.which("unshare") and subprocess.run([*UNSHARE, "true"], check=False).returncode == 0

@@ -26,6 +26,7 @@ from few_cases import few_or_all  # noqa: E402
 from needs import needs, skip_without  # noqa: E402
 from planted_networks import EARLIER_RUNS, FEW_PLANTED, FILES, FORGERS, LEARNING, PLAIN, PLANTED, texts_of  # noqa: E402
 from printed import text_of  # noqa: E402
+from releases import stored_folders  # noqa: E402
 
 FARM = {
     "seed": 1,
@@ -226,7 +227,7 @@ class Results(unittest.TestCase):
         self.assertRegex(printed, "defaults .*byzantine_share 0.2")
 
     def test_a_figure_that_an_older_run_lacks_is_empty(self):
-        stored = Path(__file__).resolve().parents[1] / "releases/0.7.0/folders/run"
+        stored = stored_folders("0.7.0") / "run"
         shutil.copytree(stored, self.folder / "old")
         self.write(PLAIN | {"faults": {"loss": {"rate": 0.3}}, "protocol": {"deadline": "4 s"}})
         self.call("run net.json --out new")

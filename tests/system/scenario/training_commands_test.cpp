@@ -2,6 +2,7 @@
 // Thresholds, stored starts and stop conditions on the command line.
 #include "support/program.hpp"
 #include "support/rare_outcome.hpp"
+#include "support/releases.hpp"
 
 #include <algorithm>
 #include <csignal>
@@ -94,7 +95,7 @@ TEST_F(TrainingCommands, MoreRoundsStartFromTheStoredModel) {
 }
 
 TEST_F(TrainingCommands, AModelOfAnEarlierReleaseGoesOn) {
-  const std::string old = STAKEMINE_SOURCE_DIR "/tests/system/releases/0.2.0/folders/";
+  const std::string old = test::stored_folders("0.2.0", path("")).string() + "/";
   ASSERT_EQ(run_program({"run", old + "model.json", "--set", "/task/start_from=model", "--rounds", "1", "--set",
                          "/task/training/learning_rate=1e-300", "--out", path("more")})
                 .status,
@@ -102,9 +103,9 @@ TEST_F(TrainingCommands, AModelOfAnEarlierReleaseGoesOn) {
   EXPECT_EQ(stored("more/model.json").at("parameters"), json::parse(read_file(old + "model/model.json"))["parameters"]);
   EXPECT_THAT(run_program({"predict", old + "model", old + "rows.csv", "--threshold", "0.2"}).err,
               HasSubstr(R"(set "positive" in model.json to "no" or "yes")"));
-  EXPECT_THAT(
-      run("none", {"--set", "/task/start_from=" STAKEMINE_SOURCE_DIR "/tests/system/releases/0.1.0/folders/model"}).err,
-      HasSubstr("run the folder's config.json again"));
+  const std::string oldest = test::stored_folders("0.1.0", path("")).string();
+  EXPECT_THAT(run("none", {"--set", "/task/start_from=" + oldest + "/model"}).err,
+              HasSubstr("run the folder's config.json again"));
 }
 
 TEST_F(TrainingCommands, ARunThatStopsSaysWhyAndSurvivesAKill) {

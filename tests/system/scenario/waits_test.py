@@ -18,6 +18,7 @@ import finding_laws as laws
 sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
 
 from few_cases import few_or_all  # noqa: E402
+from releases import stored_folders  # noqa: E402
 
 HEADER = (
     "round,miner,shards,work_flop,queue_s,download_s,compute_s,paused_s,upload_s,shared_link_s,link,timeout_s,"
@@ -298,8 +299,7 @@ class Show(InFolder):
         self.assertRegex(self.notes, "wall clock.*--history")
 
     def test_an_old_folder_shows_what_it_stored(self):
-        releases = Path(__file__).resolve().parents[1] / "releases"
-        shutil.copytree(min(releases.glob("0.6.0/folders/*/timeline.json")).parent, self.out)
+        shutil.copytree(stored_folders("0.6.0") / "interrupted-run", self.out)
         self.call("report", "out")
         self.assertNotIn("waits", self.page())
         self.assertEqual(self.page()["timeline"], self.stored("timeline.json"))

@@ -1,0 +1,45 @@
+# SPDX-License-Identifier: Apache-2.0
+# A part of package_test.cmake: compiles the documented names and the C++ code of the manual against the installation.
+
+function(compile_installed name code)
+  file(WRITE ${SCRATCH}/api/${name}.cpp "${code}")
+  step("compiling ${name}" ${COMPILER} -std=c++20 -fsyntax-only -I${prefix}/include -I${tests}/../docs/examples
+    ${SCRATCH}/api/${name}.cpp)
+endfunction()
+
+set(names ${tests}/system/releases/documented_names.txt)
+file(STRINGS ${names} headers REGEX "^header ")
+list(TRANSFORM headers REPLACE "^header (.*)" "#include \"stakemine/\\1\"\n")
+list(JOIN headers "" code)
+file(STRINGS ${names} cpp_names REGEX "^cpp ")
+foreach(line IN LISTS cpp_names)
+  string(SUBSTRING "${line}" 4 -1 name)
+  string(MAKE_C_IDENTIFIER ${name} scope)
+  string(APPEND code "namespace has_${scope} { using stakemine::${name}; }\n")
+endforeach()
+compile_installed(documented_names "${code}")
+
+file(GLOB examples ${tests}/../docs/examples/*.cpp)
+foreach(example IN LISTS examples)
+  get_filename_component(name ${example} NAME_WE)
+  file(READ ${example} code)
+  compile_installed(${name} "${code}")
+endforeach()
+
+# The examples of the page on C++ form one program. Those without an include are statements.
+file(READ ${tests}/../docs/code/cpp.md page)
+set(declarations "#include \"stakemine/stakemine.hpp\"\n#include <iostream>\n")
+set(statements "")
+while(page MATCHES "```cpp\n([^`]*)```(.*)")
+  set(block "${CMAKE_MATCH_1}")
+  set(page "${CMAKE_MATCH_2}")
+  if(block MATCHES "^#include")
+    string(APPEND declarations "${block}")
+  else()
+    string(APPEND statements "{\n${block}}\n")
+  endif()
+endwhile()
+if(NOT statements)
+  message(FATAL_ERROR "docs/code/cpp.md has no example")
+endif()
+compile_installed(cpp_page "${declarations}void statements() {\n${statements}}\n")
