@@ -3,6 +3,7 @@
 
 #include "stakemine/core/error.hpp"
 #include "stakemine/report/stored_page.hpp"
+#include "stakemine/report/stress_report.hpp"
 #include "stakemine/report/study_directory.hpp"
 
 #include "config/json_file.hpp"

@@ -49,7 +49,10 @@ engine::RuntimeOptions runtime_options(const ExperimentConfig& config, const Sim
 
 // The digest covers all events and the model of every round, so it shows if any rank has computed other bits.
 void compare_ranks(Ranks& ranks, const engine::RunReport& report) {
-  if (report.interrupted()) return ranks.disconnect();
+  if (report.interrupted()) {
+    ranks.disconnect();
+    return;
+  }
   const std::string own = report.totals.digest.text();
   ranks.share(
       [&](std::size_t rank, Archive& archive) {
@@ -83,7 +86,10 @@ void end_unless_admitted(double bytes, const std::stop_token& of_watch, RunStop&
 
 // Says why an unfinished run has no further rounds. A run without a single round has no result.
 void check_end(NetworkRun& run, Round rounds) {
-  if (run.report.interrupted() || run.totals.rounds() == rounds) return run.failure.clear();
+  if (run.report.interrupted() || run.totals.rounds() == rounds) {
+    run.failure.clear();
+    return;
+  }
   if (run.report.ending == engine::Ending::quiescent) run.failure = explain_standstill(run.report, run.clock);
   if (run.totals.rounds() == 0) throw RunError(fmt::format("no round could be finished: {}", run.failure));
 }
@@ -255,7 +261,7 @@ void Simulation::collect_pay() {
 }
 
 void Simulation::collect_work() {
-  protocol::Workload& workload = *parts_.workload;
+  const protocol::Workload& workload = *parts_.workload;
   run_.parameters.assign(workload.parameters().begin(), workload.parameters().end());
   run_.results_table = workload.results();
   run_.leakage = workload.leakage();

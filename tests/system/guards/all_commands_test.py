@@ -6,7 +6,6 @@ Usage: all_commands_test.py PROGRAM
 
 import importlib.util
 import json
-import pathlib
 import re
 import resource
 import shutil
