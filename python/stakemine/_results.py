@@ -146,14 +146,17 @@ class Sweep(Study):
         return cross_table(self.runs, self.summary, measure, rows).latex()
 
     def _stored_estimates(self) -> dict[tuple[tuple[tuple[str, Any], ...], str], dict[str, float]]:
-        """By cell and measure, the columns that need more than the values of the runs. Empty before 0.9.0."""
+        """By cell and measure, the columns that need more than the values of the runs."""
         head, *rows = [*_csv_rows(self._files.get("summary.csv", ""))] or [[]]
-        if "estimate_high" not in head:
+        if not rows:
             return {}
         axes, of_runs = head.index("measure"), next(_csv_rows(self._files["sweep.csv"]))
         cell_of = self._cell_reader(of_runs[:axes])
+        names = ("estimate", "estimate_low", "estimate_high")
+        stored = names if "estimate_high" in head else ("mean", "student_low", "student_high")  # before 0.9.0
+        columns = {name: head.index(column, axes) for name, column in zip(names, stored)}
         return {
-            (tuple(cell_of(row).items()), row[axes]): dict(zip(head[-3:], (float(cell or "nan") for cell in row[-3:])))
+            (tuple(cell_of(row).items()), row[axes]): {name: float(row[at] or "nan") for name, at in columns.items()}
             for row in rows
         }
 

@@ -97,6 +97,12 @@ class EarlierRelease(unittest.TestCase):
         self.assertEqual(study.designs["decision"], sm.load(OLD / "advised-scale" / "decision.json"))
         self.assertIs(study.designs["decision"]["network"]["tcp"], False)
 
+    def test_the_estimates_of_an_early_sweep_have_its_stored_intervals(self):
+        summary = sm.open(stored_folders("0.5.0") / "sweep").summary
+        first = summary[summary["measure"] == "test_accuracy"].iloc[0]
+        self.assertGreater(first["high"], 1)
+        self.assertEqual(first["estimate_high"], 1)
+
 
 if __name__ == "__main__":
     unittest.main()
