@@ -56,7 +56,7 @@ std::string asynchronous_difference(const fs::path& longer, const fs::path& shor
 }  // namespace
 
 bool is_legal_end(const Outcome& outcome) {
-  constexpr std::array<std::string_view, 3> kNobodyCanWork{"no miner can get work", "no miner can work any more",
+  constexpr std::array<std::string_view, 3> kNobodyCanWork{"no miner can get work", "no miner can work",
                                                            // Only in builds before 0.5.0:
                                                            "received no update within /exchange/wait"};
   return outcome.status == 2 ||
