@@ -131,7 +131,7 @@ class KeyHint {
     if (std::string cap = misplaced_cap(); !cap.empty()) return cap;
     if (std::string loss = packet_loss(); !loss.empty()) return loss;
     if (key_ == "take" && reader_.pointer() == "/protocol/replication")
-      return R"(the first copy counts; for a majority, replace "replication" by "verification": "majority")";
+      return R"(delete it, since the first copy counts; for a majority, write "verification": "majority" instead)";
     if (const std::string meant = with_unit(); !meant.empty()) return did_you_mean_any(meant);
     if (const std::string keys = keys_to_lift(); !keys.empty()) return "write its keys directly here, such as " + keys;
     if (std::string choice = misplaced_choice(); !choice.empty()) return choice;

@@ -3,6 +3,7 @@
 
 #include "stakemine/config/input_files.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/versions.hpp"
 #include "stakemine/experiment/simulate.hpp"
 
 #include "config/parameter_units.hpp"
@@ -95,8 +96,10 @@ void replay_history(const StoredRun& run, Round last, protocol::HistoryObserver&
     if (!simulate_history(config, run.result, last, observer)) throw UserError("its config now gives another digest");
   } catch (const UserError& error) {
     const std::string_view reason = error.what();
-    throw UserError(fmt::format("{}: has no history.csv, and cannot be repeated ({}); run it again with --history",
-                                run.directory.string(), reason.substr(0, reason.find('\n'))));
+    const bool is_of_other_release = run.manifest.results_version != results_version();
+    const std::string release = is_of_other_release ? " in release " + run.manifest.version : "";
+    throw UserError(fmt::format("{}: has no history.csv, and cannot be repeated ({}); run it again with --history{}",
+                                run.directory.string(), reason.substr(0, reason.find('\n')), release));
   }
 }
 

@@ -303,13 +303,16 @@ config::Value parse_config_file(const std::string& file) {
   return document;
 }
 
-std::string current_figure_name(std::string_view name) {
+std::string renamed_figure(std::string_view name) {
   constexpr std::array kRenamed{std::pair{"vain_s", "idle_wait_s"}, std::pair{"fallen_behind_s", "reordering_s"}};
   const std::size_t key = name.rfind('/') + 1;
   for (const auto& [old_key, new_key] : kRenamed)
-    if (name.substr(key) == old_key && config::OpeningOldStudy::is_active())
-      return std::string{name.substr(0, key)} + new_key;
+    if (name.substr(key) == old_key) return std::string{name.substr(0, key)} + new_key;
   return std::string{name};
+}
+
+std::string current_figure_name(std::string_view name) {
+  return config::OpeningOldStudy::is_active() ? renamed_figure(name) : std::string{name};
 }
 
 bool has_new_default(std::string_view pointer) {

@@ -30,8 +30,10 @@ namespace stakemine::experiment {
 /// change can choose another type. \throws UserError
 [[nodiscard]] config::Value parse_config_file(const std::string& file);
 
-/// While an old study is opened, returns today's name for a figure or column that has been renamed. Otherwise, the
-/// name stays.
+/// Returns today's name for a figure or column that has been renamed. Any other name stays.
+[[nodiscard]] std::string renamed_figure(std::string_view name);
+
+/// Does the same, but only while an old study is opened.
 [[nodiscard]] std::string current_figure_name(std::string_view name);
 
 /// Whether with_old_defaults() may write this field, or a section that contains it.

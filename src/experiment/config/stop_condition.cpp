@@ -6,6 +6,7 @@
 
 #include "core/did_you_mean.hpp"
 #include "core/nearest_name.hpp"
+#include "experiment/config/old_formats.hpp"
 #include "experiment/config/refusals.hpp"
 #include "input/text/cell_text.hpp"
 #include "tasks/own/own_work_task.hpp"
@@ -35,7 +36,7 @@ std::optional<config::Dimension> dimension_of_column(std::string_view name) {
 std::string unknown_column(std::string_view name) {
   std::vector<std::string_view> legal{"round"};
   for (const protocol::Metric& metric : protocol::round_metrics()) legal.push_back(metric.name);
-  auto near = nearest_name(name, legal);
+  auto near = nearest_name(renamed_figure(name), legal);
   if (const auto longer = std::ranges::find(legal, fmt::format("test_{}", name)); longer != legal.end()) near = *longer;
   return fmt::format("rounds.csv has no column \"{}\"; {}`stakemine list results` describes all",
                      config::shown_text(name), did_you_mean(near, "", " "));

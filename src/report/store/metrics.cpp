@@ -77,7 +77,7 @@ std::optional<std::string_view> similar_path(const std::string& name, std::span<
 
 [[noreturn]] void refuse_name(const std::string& name, std::span<const std::string_view> legal,
                               const std::string& place, std::string_view kind) {
-  const auto near = similar_path(name, legal);
+  const auto near = similar_path(experiment::renamed_figure(name), legal);
   throw UserError(
       fmt::format("{}: no {} \"{}\"; {}`stakemine list results` describes all{}", place, kind, name,
                   did_you_mean(near, "", " "),

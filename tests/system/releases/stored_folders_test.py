@@ -408,6 +408,18 @@ class ReleaseWithOldNames:
     def test_a_users_config_is_told_the_names_of_today(self):
         self.assertIn("applies_to", stakemine("validate", "weighed.json", status=2).stderr)
         self.assertIn("verification", stakemine("validate", "copies.json", status=2).stderr)
+        messages = stakemine("validate", "network.json", "--set", "/stop_when=vain_s >= 1 s", status=2).stderr
+        self.assertIn('"idle_wait_s"', messages)
+
+    def test_a_users_sweep_is_told_the_metrics_of_today(self):
+        for old, new in (("vain_s", "idle_wait_s"), ("fallen_behind_s", "reordering_s")):
+            pathlib.Path("old-metric.json").write_text(json.dumps(read_json("grid.json") | {"metrics": [old]}))
+            self.assertIn(new, stakemine("sweep", "old-metric.json", "--out", "again", status=2).stderr)
+
+    def test_a_history_that_only_its_release_can_repeat_names_that_release(self):
+        release = read_json("majority-run/manifest.json")["version"]
+        messages = stakemine("show", "majority-run", "--round", "1", status=2).stderr
+        self.assertIn(f"run it again with --history in release {release}", messages)
 
 
 class ReleaseWithAllStudies(ReleaseWithPlans):
