@@ -2,6 +2,7 @@
 # Checks that ThreadSanitizer finds a race.
 if(STAKEMINE_SANITIZE MATCHES "thread")
   add_executable(planted_race planted_race.cpp)
+  target_include_directories(planted_race PRIVATE ${PROJECT_SOURCE_DIR}/src)
   target_link_libraries(planted_race PRIVATE stakemine::engine)
   add_test(NAME PlantedRace.IsReportedOnceAtItsLine
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/reported_once.sh $<TARGET_FILE:planted_race> ${CMAKE_CURRENT_SOURCE_DIR}/planted_race.cpp)
