@@ -123,8 +123,8 @@ struct LimitGain {
   std::uint64_t miniature = 0;
 };
 
-/// What the largest network would gain without each limit of limits.hpp, as far as the records tell it. The largest
-/// gain comes first. A factor compares the accepted work per second.
+/// Returns what the largest network would gain without each limit of limits.hpp, as far as the records tell it. The
+/// largest gain comes first. A factor compares the accepted work per second.
 [[nodiscard]] std::vector<LimitGain> gains_without_limits(const ScaleStudy& study,
                                                           std::span<const TrialRecord> records);
 
