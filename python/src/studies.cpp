@@ -12,6 +12,7 @@
 #include "config/json_file.hpp"
 #include "experiment/config/old_formats.hpp"
 #include "input/json/json.hpp"
+#include "report/answer/goal.hpp"
 #include "study_call.hpp"
 
 #include <cstdint>
@@ -80,6 +81,11 @@ std::vector<study::OwnFigure> figures_in(const py::dict& functions, StudyCall& c
   return figures;
 }
 
+std::optional<double> share_of_runs_in(const py::dict& question) {
+  if (question["in_runs"].is_none()) return std::nullopt;
+  return report::read_share_of_runs(question["in_runs"].cast<std::string>(), "in_runs");
+}
+
 report::SweepOptions sweep_options_in(const py::dict& sweep, StudyCall& call) {
   report::SweepOptions how;
   how.figures = figures_in(sweep["figures"], call);
@@ -128,6 +134,7 @@ py::dict sweep_axes(const py::dict& given, const py::dict& sweep, const py::obje
   definition.target = sweep["target"].cast<std::optional<double>>();
   for (const std::string& field : sweep["metrics"].cast<Strings>()) definition.metrics.emplace_back().field = field;
   definition.require = sweep["require"].cast<std::optional<Strings>>();
+  definition.in_runs = share_of_runs_in(sweep);
   definition.least = sweep["least"].cast<std::optional<std::string>>();
   definition.new_seeds = sweep["new_seeds"].cast<std::optional<bool>>();
   definition.most = sweep["most"].cast<std::optional<std::string>>();
@@ -184,7 +191,8 @@ py::dict plan_network(const py::dict& given, const py::object& request, const py
       .require = plan["require"].cast<std::string>(),
       .seeds = plan["seeds"].cast<std::uint64_t>(),
       .threads = plan["threads"].cast<std::optional<std::uint32_t>>(),
-      .also_require = plan["also_require"].cast<Strings>()};
+      .also_require = plan["also_require"].cast<Strings>(),
+      .in_runs = share_of_runs_in(plan)};
   StudyCall call{given};
   question.figures = figures_in(plan["figures"], call);
   if (!request_of.is_none()) {

@@ -101,18 +101,18 @@ def values_by_pointer(name: str, lists: Any) -> dict[str, list[Any]]:
     return checked
 
 
-def goal_of(require: str | Iterable[str] | None, least: object, most: object) -> dict[str, Any]:
+def goal_of(require: str | Iterable[str] | None, least: object, most: object, in_runs: object) -> dict[str, Any]:
     """Checks the arguments that give a sweep a goal."""
     given = [figure for figure in (least, most) if figure is not None]
     if len(given) > 1 or not all(isinstance(figure, str) for figure in given):
         raise ConfigError(['least, most: expected one of the two, with a figure such as "cost/per_round"'])
     conditions = None if require is None else [str(condition) for condition in _as_list(require)]
-    return {"require": conditions, "least": least, "most": most}
+    return {"require": conditions, "least": least, "most": most, "in_runs": in_runs}
 
 
 def goal_changes(goal: Mapping[str, Any]) -> dict[str, Any]:
     """The changes of a sweep file that replace the given parts of its goal."""
-    keys = [] if goal["require"] is None else ["require"]
+    keys = [key for key in ("require", "in_runs") if goal[key] is not None]
     if goal["least"] is not None or goal["most"] is not None:
         keys += ["least", "most"]
     return {f"/{key}": goal[key] for key in keys}
@@ -276,11 +276,13 @@ def plan(
     resume: bool = False,
     progress: bool | None = None,
     metrics: Metric | Iterable[Metric] | None = None,
+    in_runs: float | str | None = None,
 ) -> Plan:
-    """Finds the best design of a sweep file, or the least or the most of one field, whose means meet conditions.
+    """Finds the best design of a sweep file, or the least or the most of one field, that meets conditions.
 
     config       a sweep file or its dict, with "least" or "most", whose keys the other arguments replace; or a network
     require      a number of summary.json and its limit, such as "round_s <= 20 s", or a list of these
+    in_runs      the share of the runs in which the conditions must hold, such as 0.95 or "95 %"; default: for the means
     least, most  one of the two: the field and the ends of its range, such as {"/exchange/aggregators": (1, 1000)};
                  for a sweep file, a figure
     seeds        number of runs with each value; default: 5, or the file's
@@ -294,7 +296,7 @@ def plan(
     may_be_sweep = not isinstance(config, Mapping) or "base" in config
     if may_be_sweep and all(goal is None or isinstance(goal, str) for goal in (least, most)):
         keys = {"/repetitions": seeds, "/seed": seed, "/set/~1rounds": rounds, "/metrics": chosen.names or None}
-        edits = {**(set or {}), **goal_changes(goal_of(require, least, most))}
+        edits = {**(set or {}), **goal_changes(goal_of(require, least, most, in_runs))}
         edits |= {key: value for key, value in keys.items() if value is not None}
         rules, how = Rules(), {"threads": count, "figures": chosen.of_parts()}
         job, objects = job_of_sweep_file(_core.plan_file, config, edits, how, rules)
@@ -324,6 +326,7 @@ def plan(
         "ends": [_config.to_json(end, pointer) for end in ends],
         "require": conditions[0],
         "also_require": conditions[1:],
+        "in_runs": None if in_runs is None else str(in_runs),
         "seeds": 5 if seeds is None else whole_number("seeds", seeds),
         "threads": count,
         "figures": chosen.of_parts(),

@@ -51,6 +51,7 @@ def sweep(
     most: str | None = None,
     workers: int | Executor | None = None,
     new_seeds: bool | None = None,
+    in_runs: float | str | None = None,
 ) -> Sweep:
     """Runs a network with all combinations of the `axes`, each with the same seeds, and returns a Sweep.
 
@@ -66,6 +67,7 @@ def sweep(
     target   a test accuracy; adds the time and the bytes until it is reached
     part     such as "3/16": runs only this part, into `out`; report(out) joins the parts
     require  conditions, such as ["round_s <= 60 s"]; the answer is the best cell whose means meet them
+    in_runs  instead, the share of the runs in which the conditions must hold, such as 0.95 or "95 %"
     least    the number of summary.json by which a cell is best, such as "cost/per_round"; or else `most`
     workers  as for run(), but only for your own work
     new_seeds  False saves the runs that confirm the best cell under new seeds
@@ -81,7 +83,7 @@ def sweep(
     how["figures"] = chosen.of_parts()
     if axes is None and labels is not None:
         raise ConfigError(['labels: need `axes`; in a sweep file, give each axis its "labels"'])
-    goal = goal_of(require, least, most)
+    goal = goal_of(require, least, most, in_runs)
     notes: list[list[str]] = []  # Each run of a user's code fills one of these lists.
     rules = Rules()
     if axes is None:
@@ -94,7 +96,10 @@ def sweep(
     else:
         if require is not None and least is None and most is None:
             raise ConfigError(['require: needs least or most, such as least="cost/per_round"'])
+        if in_runs is not None and not goal["require"]:
+            raise ConfigError(['in_runs: needs a condition, such as require="round_s <= 60 s"'])
         how.update(goal, seeds=seeds or 5, metrics=chosen.names, target=target, new_seeds=new_seeds)
+        how["in_runs"] = None if in_runs is None else str(in_runs)
         values = values_by_pointer("axes", axes)
         how["labels"] = labels_of(values, labels, is_stored=out is not None)
         job, objects = _job_of_axes(config, set or {}, values, how, notes, rules)

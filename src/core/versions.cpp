@@ -14,7 +14,7 @@ namespace {
 
 // Raise a number at most once between two releases. docs/reference/upgrading.md states the current ones.
 constexpr std::uint32_t kResultsVersion = 15;
-constexpr std::uint32_t kFolderFormat = 4, kJournalFormat = 11, kCheckpointFormat = 14, kModelFormat = 7;
+constexpr std::uint32_t kFolderFormat = 4, kJournalFormat = 12, kCheckpointFormat = 14, kModelFormat = 7;
 // If a `serialize` function or the list of a round's metrics changes, set this to kCheckpointFormat.
 constexpr std::uint32_t kOldestRestorableCheckpoint = 14;
 

@@ -16,6 +16,7 @@
 #include "study/batch/batch.hpp"
 
 #include <algorithm>
+#include <array>
 
 namespace stakemine::game {
 namespace {
@@ -60,37 +61,33 @@ std::string joined_digest(const std::string& a, const std::string& b) {
   return digest.text();
 }
 
-std::vector<std::optional<double>> to_values(const Pair& pair) {
-  return {static_cast<double>(pair.member),
-          static_cast<double>(pair.members),
-          pair.weight,
-          pair.stake,
-          pair.honest,
-          pair.deviating,
-          pair.pay,
-          pair.detections,
-          pair.detection_cost,
-          pair.test_accuracy,
-          pair.mean_pay,
-          pair.deviating_pay};
+// The members of a Pair that are plain numbers, by their names in the journal.
+constexpr std::array<std::pair<const char*, double Pair::*>, 9> kPairFigures{{{"weight", &Pair::weight},
+                                                                              {"stake", &Pair::stake},
+                                                                              {"honest", &Pair::honest},
+                                                                              {"deviating", &Pair::deviating},
+                                                                              {"pay", &Pair::pay},
+                                                                              {"detections", &Pair::detections},
+                                                                              {"detection_cost", &Pair::detection_cost},
+                                                                              {"mean_pay", &Pair::mean_pay},
+                                                                              {"deviating_pay", &Pair::deviating_pay}}};
+
+study::Figures figures_of_pair(const Pair& pair) {
+  study::Figures figures{{"member", static_cast<double>(pair.member)}, {"members", static_cast<double>(pair.members)}};
+  for (const auto& [name, member] : kPairFigures) figures.push_back({name, pair.*member});
+  study::store_figure(figures, "test_accuracy", pair.test_accuracy);
+  return figures;
 }
 
 Pair from_record(const study::TrialRecord& record, std::uint64_t seed) {
-  const auto value = [&](std::size_t index) { return record.values.at(index).value_or(0); };
-  return {.seed = seed,
-          .member = static_cast<std::uint64_t>(value(0)),
-          .members = static_cast<std::uint64_t>(value(1)),
-          .weight = value(2),
-          .stake = value(3),
-          .honest = value(4),
-          .deviating = value(5),
-          .pay = value(6),
-          .detections = value(7),
-          .detection_cost = value(8),
-          .test_accuracy = record.values.at(9),
-          .failure = record.failure,
-          .mean_pay = value(10),
-          .deviating_pay = value(11)};
+  Pair pair;
+  pair.seed = seed;
+  pair.failure = record.failure;
+  pair.member = static_cast<std::uint64_t>(record.figure("member").value_or(0));
+  pair.members = static_cast<std::uint64_t>(record.figure("members").value_or(0));
+  pair.test_accuracy = record.figure("test_accuracy");
+  for (const auto& [name, member] : kPairFigures) pair.*member = record.figure(name).value_or(0);
+  return pair;
 }
 
 }  // namespace
@@ -334,8 +331,8 @@ void PairedRuns::store(const Bundle& bundle) {
     options_.journal->append({.trial = bundle.first_trial + i,
                               .failure = bundle.pairs[i].failure,
                               .digest = bundle.digest,
-                              .values = to_values(bundle.pairs[i]),
-                              .cost = {}});
+                              .cost = {},
+                              .figures = figures_of_pair(bundle.pairs[i])});
 }
 
 std::vector<std::shared_ptr<const PairedRuns::Honest>> PairedRuns::honest_runs(const Setting& setting,

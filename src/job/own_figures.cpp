@@ -30,8 +30,7 @@ namespace {
 bool is_taken_by_study(const std::string& name) {
   constexpr std::array<std::string_view, 4> kColumns{"nodes", "repetition", "digest", "rounds_to_target"};
   return find_figure(path_of_scale_column(name)) != nullptr || std::ranges::count(kColumns, name) > 0 ||
-         std::ranges::count(study::scale_measure_names(), name) > 0 ||
-         std::ranges::count(study::kProbeWaitColumns, name) > 0;
+         std::ranges::count(study::kScaleMeasures, name) > 0 || std::ranges::count(study::kProbeWaitColumns, name) > 0;
 }
 
 void check_names_of_figures(std::span<const study::OwnFigure> figures) {
@@ -49,8 +48,8 @@ void check_names_of_figures(std::span<const study::OwnFigure> figures) {
 
 // Returns the name of a metric's column. `messages` and `bytes` are those of a round in scale.csv.
 std::string column_of_scale_metric(const std::string& name) {
-  const bool means_other = std::ranges::count(study::scale_measure_names(), name) > 0 &&
-                           study::traits_of(name).kind != study::FigureKind::rate;
+  const bool means_other =
+      std::ranges::count(study::kScaleMeasures, name) > 0 && study::traits_of(name).kind != study::FigureKind::rate;
   return means_other ? std::string{kOfSummary} + name : name;
 }
 
@@ -112,23 +111,17 @@ void note_program_of_figures(std::span<const study::OwnFigure> figures, const St
   inputs.add({{{"your program", platform::program_file()}, config::FileStamp::of(platform::program_file())}});
 }
 
-void measure_own_figures(std::span<const study::MetricConfig> metrics, std::span<const study::OwnFigure> figures,
-                         const experiment::RunResult& result, const experiment::ExperimentConfig& config,
-                         std::span<std::optional<double>> values) {
-  for (std::size_t i = 0; i < metrics.size(); ++i)
-    for (const study::OwnFigure& figure : figures)
-      if (own_figure_in(metrics[i].field) == figure.name()) values[i] = value_of_own_figure(figure, result, config);
-}
-
-PlanQuestion with_own_figures(PlanQuestion question) {
-  question.figures =
-      figures_of_study(figures_of_study(std::move(question.figures), {&question.require, 1}), question.also_require);
-  check_names_of_figures(question.figures);
-  for (const study::OwnFigure& figure : question.figures) {
-    write_out_own_figure(question.require, figure.name());
-    for (std::string& condition : question.also_require) write_out_own_figure(condition, figure.name());
-  }
-  return question;
+study::Meter meter_of_metrics(const study::SweepConfig& sweep, const Metrics& metrics,
+                              std::span<const study::OwnFigure> figures) {
+  return [&sweep, &metrics, figures](const study::Trial& /*trial*/, const experiment::ExperimentConfig& config,
+                                     const experiment::RunResult& result) {
+    study::FigureValues values = metrics.measure(result);
+    for (std::size_t i = 0; i < values.size(); ++i)
+      for (const study::OwnFigure& figure : figures)
+        if (own_figure_in(sweep.metrics[i].field) == figure.name())
+          values[i] = value_of_own_figure(figure, result, config);
+    return metrics.to_store(values, result);
+  };
 }
 
 study::SweepConfig with_own_figures(study::SweepConfig sweep, std::span<const study::OwnFigure> figures) {

@@ -2,7 +2,8 @@
 /// Gives studies the figures that their user has chosen or written.
 #pragma once
 
-#include "stakemine/report/plan_job.hpp"
+#include "stakemine/report/metrics.hpp"
+#include "stakemine/report/study_job.hpp"
 #include "stakemine/study/scale.hpp"
 #include "stakemine/study/sweep.hpp"
 
@@ -18,13 +19,10 @@ namespace stakemine::report {
 /// Figures in C++ are a part of the program. That is then an input, so that no study is resumed with other code.
 void note_program_of_figures(std::span<const study::OwnFigure> figures, const StudyJobOptions& options,
                              config::InputFiles& inputs);
-/// Computes the values of those metrics that are among `figures`. \throws MemberError if a figure throws.
-void measure_own_figures(std::span<const study::MetricConfig> metrics, std::span<const study::OwnFigure> figures,
-                         const experiment::RunResult& result, const experiment::ExperimentConfig& config,
-                         std::span<std::optional<double>> values);
+/// Measures the metrics of a sweep, among them the user's own figures. All arguments must outlive the result.
+[[nodiscard]] study::Meter meter_of_metrics(const study::SweepConfig& sweep, const Metrics& metrics,
+                                            std::span<const study::OwnFigure> figures);
 
-/// Completes the figures, and replaces their names in the conditions by their paths.
-[[nodiscard]] PlanQuestion with_own_figures(PlanQuestion question);
 /// Makes each figure a metric, and replaces its name by its path wherever the sweep has it.
 /// \throws UserError if a name is not legal, or if the sweep names a figure whose function is missing.
 [[nodiscard]] study::SweepConfig with_own_figures(study::SweepConfig sweep, std::span<const study::OwnFigure> figures);

@@ -85,7 +85,7 @@ study::ScaleOptions with_stored_sizes(study::ScaleOptions options, const experim
 std::vector<std::string> extend_stored_study(const StudyDirectory& directory, const study::ScaleStudy& study,
                                              const std::vector<NamedHash>& identity) {
   std::optional<StoredScale> stored = read_similar_study(directory.path(), study.options(), study.base());
-  if (!stored || has_all_hashes(stored->trials, identity)) return {};
+  if (!stored || !stored->trials.has_current_format() || has_all_hashes(stored->trials, identity)) return {};
   // The first hash is that of the trials. If another one differs, the runs must not be mixed.
   std::vector<NamedHash>& head = stored->trials.identity;
   if (!has_all_hashes(stored->trials, std::span{identity}.subspan(1)) || results_version_of(head) != results_version())

@@ -103,15 +103,9 @@ class CurveTrials final : public study::Study {
   [[nodiscard]] std::uint64_t trial_count() const override { return study_->grid_trials(); }
   [[nodiscard]] study::Trial trial(std::uint64_t index) const override { return study_->trial(index); }
   [[nodiscard]] experiment::ExperimentConfig config(std::uint64_t cell) const override { return study_->config(cell); }
-  [[nodiscard]] std::vector<std::optional<double>> measure(const study::Trial& trial,
-                                                           const experiment::ExperimentConfig& config,
-                                                           const experiment::RunResult& result) const override {
+  [[nodiscard]] study::Figures measure(const study::Trial& trial, const experiment::ExperimentConfig& config,
+                                       const experiment::RunResult& result) const override {
     return study_->measure(trial, config, result);
-  }
-  [[nodiscard]] std::vector<experiment::KeyFigure> figures(const study::Trial& trial,
-                                                           const experiment::ExperimentConfig& config,
-                                                           const experiment::RunResult& result) const override {
-    return study_->figures(trial, config, result);
   }
 
  private:

@@ -4,7 +4,6 @@
 #include "stakemine/core/audience.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/report/metrics.hpp"
-#include "stakemine/report/plan_report.hpp"
 #include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/stress_report.hpp"
 #include "stakemine/report/study_directory.hpp"
@@ -26,8 +25,8 @@
 #include "report/page_data/stored_stress.hpp"
 #include "report/results/conclusions.hpp"
 #include "report/results/old_conclusions.hpp"
-#include "report/results/sizing_report.hpp"
 #include "report/results/stored_base.hpp"
+#include "report/results/stored_plan.hpp"
 #include "report/store/free_names.hpp"
 #include "report/store/old_formats.hpp"
 #include "report/store/program_name.hpp"
@@ -117,11 +116,7 @@ class FolderPage {
     } else if (holds_plan(folder_) && has("manifest.json")) {
       Manifest manifest = read_manifest(folder_ / "manifest.json");
       manifest.files.clear();
-      if (study::is_sweep_file(folder_ / "plan.json")) {
-        write_stored_sizing(folder_, memory, manifest);
-      } else {
-        write_plan_files(memory, read_plan_report(folder_), report::text_of(folder_ / "config.json"), manifest);
-      }
+      write_stored_plan(folder_, memory, manifest);
     } else {
       throw UserError(fmt::format(
           "{}: this study was killed before it wrote its results; repeat its command with --resume", folder_.string()));

@@ -37,6 +37,7 @@ bool extend_stored_sweep(const StudyDirectory& directory, const study::Sweep& sw
   const std::filesystem::path journal = directory.path() / kJournalName;
   if (!has_journal(directory.path()) || !directory.has("sweep.json") || !directory.has("manifest.json")) return false;
   study::StoredTrials stored = study::Journal::read(journal);
+  if (!stored.has_current_format()) return false;
   const auto is_stored = [&](const NamedHash& part) { return std::ranges::count(stored.identity, part) > 0; };
   if (is_stored(identity.front()) || !std::ranges::all_of(results_identity(), is_stored)) return false;
 

@@ -14,7 +14,7 @@
 #include "experiment/config/stop_condition.hpp"
 #include "input/json/json.hpp"
 #include "job/own_figures.hpp"
-#include "job/plan_steps.hpp"
+#include "job/search_progress.hpp"
 #include "job/study_memory.hpp"
 #include "job/study_session.hpp"
 #include "job/sweep_extension.hpp"
@@ -29,7 +29,6 @@
 #include "report/store/stored_files.hpp"
 #include "report/store/written_files.hpp"
 #include "study/batch/study_ranks.hpp"
-#include "study/judge/sweep_check.hpp"
 #include "study/runs/search_trials.hpp"
 #include "tasks/own/started_work.hpp"
 
@@ -122,8 +121,9 @@ void replace_paths(config::Value& value, const std::vector<NamedHash>& files) {
 // Keeps the run directories that the sweep asks for, and measures. \param folder empty: none is kept.
 study::Meter meter_of(const study::SweepConfig& sweep, const Metrics& metrics, const SweepOptions& how,
                       const std::filesystem::path& folder = {}, const Manifest& of_study = {}) {
-  return [&, folder, of_study](const study::Trial& trial, const experiment::ExperimentConfig& config,
-                               const experiment::RunResult& result) {
+  const study::Meter measure = meter_of_metrics(sweep, metrics, how.figures);
+  return [&sweep, measure, folder, of_study](const study::Trial& trial, const experiment::ExperimentConfig& config,
+                                             const experiment::RunResult& result) {
     using enum study::KeepRuns;
     if (!folder.empty() && (sweep.keep_runs == all || (sweep.keep_runs == first && trial.repetition == 0))) {
       Manifest manifest = of_study;
@@ -136,19 +136,16 @@ study::Meter meter_of(const study::SweepConfig& sweep, const Metrics& metrics, c
       if (result.work && result.summary.failure.empty())
         tasks::finish_work(*result.work, (folder / kept_run(trial)).string());
     }
-    std::vector<std::optional<double>> values = metrics.record(result);
-    metrics.append_work(result, values);
-    measure_own_figures(sweep.metrics, how.figures, result, config, values);
-    return values;
+    return measure(trial, config, result);
   };
 }
 
 study::Meter with_curves(study::Meter meter) {
   return [meter = std::move(meter)](const study::Trial& trial, const experiment::ExperimentConfig& config,
                                     const experiment::RunResult& result) {
-    std::vector<std::optional<double>> values = meter(trial, config, result);
-    append_curve(result, values);
-    return values;
+    study::Figures figures = meter(trial, config, result);
+    store_curve(result, figures);
+    return figures;
   };
 }
 
@@ -161,9 +158,8 @@ class OneCell final : public study::Study {
   [[nodiscard]] std::uint64_t trial_count() const override { return 0; }
   [[nodiscard]] study::Trial trial(std::uint64_t /*index*/) const override { return {}; }
   [[nodiscard]] experiment::ExperimentConfig config(std::uint64_t /*cell*/) const override { return config_; }
-  [[nodiscard]] std::vector<std::optional<double>> measure(const study::Trial& /*trial*/,
-                                                           const experiment::ExperimentConfig& /*config*/,
-                                                           const experiment::RunResult& /*result*/) const override {
+  [[nodiscard]] study::Figures measure(const study::Trial& /*trial*/, const experiment::ExperimentConfig& /*config*/,
+                                       const experiment::RunResult& /*result*/) const override {
     return {};
   }
 
@@ -313,7 +309,7 @@ void SweepJob::write_base(const StudyDirectory& directory) {
   sweep_.set_base_file((directory.path() / kOwnBase).string());
 }
 
-// Repeats the recommended runs under new seeds, and for longer. If the sweep has parts, the last one to finish does so.
+// Makes the runs that confirm the answer. If the sweep has parts, the last one to finish does so.
 // Returns false if it was interrupted.
 bool SweepJob::check_answer(study::Journal& journal, study::StudyOptions trials) {
   if (!sweep_.sweep_config().new_seeds.value_or(true)) return true;
@@ -334,20 +330,9 @@ bool SweepJob::check_answer(study::Journal& journal, study::StudyOptions trials)
     return !runs.is_stopped();
   }
   const JudgedSweep judged{report};
-  const std::optional<Ranking> ranking = rank_choices(report, judged);
-  if (ranking && ranking->unfit.empty()) {
-    std::vector<study::RunRequest> requests;
-    std::vector<study::CellEstimate> estimates;
-    for (const SweepOption* option : ranking->to_confirm())
-      for (const std::uint64_t row : option->rows) {
-        const study::Trial trial = sweep_.trial(report.result.records[row].trial);
-        requests.push_back(
-            study::check_request(sweep_, trial.cell, {sweep_.sweep_config().repetitions + trial.repetition}));
-        if (!how_.part || how_.make_cell) estimates.push_back(estimates_[trial.cell]);
-      }
-    runs.prepare(requests, std::move(estimates));
-  }
-  (void)long_runs_of(report, judged, ranking, &runs);
+  const bool has_all_estimates = !how_.part || how_.make_cell;
+  const auto estimates = std::span{estimates_}.first(has_all_estimates ? estimates_.size() : 0);
+  (void)check_of_sweep(report, judged, rank_choices(report, judged), &runs, estimates);
   return !runs.is_stopped();
 }
 

@@ -162,7 +162,7 @@ WhatIf::WhatIf(WhatIfQuestion question) : question_(std::move(question)) {
   constexpr std::size_t kPointsOfAllCurves = 24'000, kMostPoints = 400;
   const std::size_t points = std::clamp<std::size_t>(kPointsOfAllCurves / cells, 2, kMostPoints);
   sweep_->measure_by([this, points](const study::Trial& trial, const experiment::ExperimentConfig&,
-                                    const experiment::RunResult& result) -> std::vector<std::optional<double>> {
+                                    const experiment::RunResult& result) -> study::Figures {
     TargetAnswer& answer = answers_[trial.cell * question_.seeds + trial.repetition];
     answer = answer_target(result, trial.repetition == 0 ? points : 2);
     return {};

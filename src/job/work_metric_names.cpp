@@ -63,16 +63,6 @@ study::SweepConfig with_work_metrics(study::SweepConfig sweep, const study::Cell
   return has_metrics ? named : sweep;
 }
 
-PlanQuestion with_work_metrics(PlanQuestion question) {
-  PlanQuestion named = question;
-  bool is_changed = write_out_path(named.require);
-  for (std::string& condition : named.also_require) is_changed |= write_out_path(condition);
-  if (!is_changed) return question;
-  const auto& make = question.make_config;
-  const bool has_metrics = make ? tasks::may_have_metrics(make(question.range.from).task) : program_has_metrics();
-  return has_metrics ? named : question;
-}
-
 std::string with_work_metric(const std::string& condition) {
   std::string text = condition;
   if (program_has_metrics()) write_out_path(text);

@@ -2,7 +2,6 @@
 /// Lets studies name a metric of a user's own work by its short name. They store its path, which every program knows.
 #pragma once
 
-#include "stakemine/report/plan_job.hpp"
 #include "stakemine/study/sweep.hpp"
 
 #include <string>
@@ -10,10 +9,9 @@
 
 namespace stakemine::report {
 
-/// Both replace each name that no built-in figure has, if the work may set metrics: that of the made configs, or else
+/// Replaces each name that no built-in figure has, if the work may set metrics: that of the made configs, or else
 /// that of the program.
 [[nodiscard]] study::SweepConfig with_work_metrics(study::SweepConfig sweep, const study::CellMaker& make_cell = {});
-[[nodiscard]] PlanQuestion with_work_metrics(PlanQuestion question);
 /// The same for one condition, and the work of the program.
 [[nodiscard]] std::string with_work_metric(const std::string& condition);
 

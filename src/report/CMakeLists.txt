@@ -17,15 +17,16 @@ stakemine_module(NAME report
     answer/comparison.cpp
     answer/decision_effects.cpp
     answer/decision_notes.cpp
+    answer/design_doubts.cpp
     answer/design_findings.cpp
     answer/designs.cpp
+    answer/field_findings.cpp
     answer/finding.cpp
     answer/goal.cpp
     answer/incentives.cpp
     answer/key_columns.cpp
     answer/long_run_words.cpp
     answer/missed_faults.cpp
-    answer/plan.cpp
     answer/rules.cpp
     answer/run.cpp
     answer/run_models.cpp
@@ -44,6 +45,7 @@ stakemine_module(NAME report
     answer/wait_words.cpp
     page_data/comparison.cpp
     page_data/design_page.cpp
+    page_data/field_page.cpp
     page_data/incentives_json.cpp
     page_data/incentives_page.cpp
     page_data/joining_data.cpp
@@ -52,7 +54,6 @@ stakemine_module(NAME report
     page_data/page_json.cpp
     page_data/page_parts.cpp
     page_data/page_paths.cpp
-    page_data/plan_page.cpp
     page_data/scale_comparison.cpp
     page_data/scale_page.cpp
     page_data/shared_page.cpp
@@ -62,15 +63,17 @@ stakemine_module(NAME report
     page_data/waits_data.cpp
     results/conclusions.cpp
     results/design_files.cpp
+    results/field_files.cpp
     results/incentives_report.cpp
     results/old_conclusions.cpp
     results/plan_report.cpp
     results/run_files.cpp
     results/scale_advice.cpp
     results/scale_report.cpp
-    results/sizing_report.cpp
     results/stored_base.cpp
+    results/stored_plan.cpp
     results/stress_report.cpp
+    results/study_json.cpp
     results/sweep_advice.cpp
     results/sweep_report.cpp
     store/advice.cpp

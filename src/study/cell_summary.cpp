@@ -17,9 +17,9 @@ constexpr std::uint64_t kCellsOfAJob = 64;
 
 class Cells {
  public:
-  Cells(std::span<const Trial> trials, std::span<const TrialRecord> records, std::span<const RunFacts> facts,
-        std::uint64_t cell_count)
-      : trials_(trials), records_(records), facts_(facts), by_cell_(cell_count) {
+  Cells(std::span<const Trial> trials, std::span<const TrialRecord> records, std::span<const FigureValues> values,
+        std::span<const RunFacts> facts, std::uint64_t cell_count)
+      : trials_(trials), records_(records), values_(values), facts_(facts), by_cell_(cell_count) {
     for (std::uint32_t place = 0; place < records.size(); ++place)
       by_cell_[trials[records[place].trial].cell].push_back(place);
   }
@@ -28,10 +28,8 @@ class Cells {
   std::vector<Observation> values(std::uint64_t cell, std::size_t measure) const {
     std::vector<Observation> found;
     for (const std::uint32_t place : by_cell_[cell]) {
-      const TrialRecord& record = records_[place];
-      if (measure >= record.values.size() || !record.values[measure] || !std::isfinite(*record.values[measure]))
-        continue;
-      found.push_back({*record.values[measure], trials_[record.trial].seed, facts_[place]});
+      const std::optional<double> value = values_[place][measure];
+      if (value && std::isfinite(*value)) found.push_back({*value, trials_[records_[place].trial].seed, facts_[place]});
     }
     return found;
   }
@@ -39,6 +37,7 @@ class Cells {
  private:
   std::span<const Trial> trials_;
   std::span<const TrialRecord> records_;
+  std::span<const FigureValues> values_;
   std::span<const RunFacts> facts_;
   std::vector<std::vector<std::uint32_t>> by_cell_;
 };
@@ -78,31 +77,24 @@ MeasureSummary summary_of_cell(const Estimator& estimator, std::span<const Obser
 }  // namespace
 
 std::vector<MeasureSummary> summarise_cells(std::span<const Trial> trials, std::span<const TrialRecord> records,
-                                            std::uint64_t cell_count, std::size_t measure_count,
-                                            std::optional<std::uint64_t> baseline, std::uint64_t seed) {
+                                            std::span<const FigureValues> values, std::uint64_t cell_count,
+                                            std::size_t measure_count, std::optional<std::uint64_t> baseline,
+                                            std::uint64_t seed) {
   constexpr double kUnlimited = std::numeric_limits<double>::infinity();
-  std::vector<statistics::Interval> ranges(measure_count, {0, kUnlimited});
-  for (const TrialRecord& record : records)
-    for (std::size_t measure = 0; measure < std::min(measure_count, record.values.size()); ++measure)
-      if (record.values[measure].value_or(0) < 0) ranges[measure].low = -kUnlimited;
-  return summarise_cells(trials, records, cell_count, ranges, baseline, seed);
-}
-
-std::vector<MeasureSummary> summarise_cells(std::span<const Trial> trials, std::span<const TrialRecord> records,
-                                            std::uint64_t cell_count, std::span<const statistics::Interval> ranges,
-                                            std::optional<std::uint64_t> baseline, std::uint64_t seed) {
-  std::vector<Estimator> estimators;
-  for (const statistics::Interval& range : ranges) estimators.push_back({.range = range});
+  std::vector<Estimator> estimators(measure_count, {.range = {0, kUnlimited}});
+  for (const FigureValues& row : values)
+    for (std::size_t measure = 0; measure < measure_count; ++measure)
+      if (row[measure].value_or(0) < 0) estimators[measure].range.low = -kUnlimited;
   const std::vector<RunFacts> facts(records.size());
-  return summarise_figures(trials, records, facts, cell_count, estimators, baseline, seed).means;
+  return summarise_figures(trials, records, values, facts, cell_count, estimators, baseline, seed).means;
 }
 
 CellSummaries summarise_figures(std::span<const Trial> trials, std::span<const TrialRecord> records,
-                                std::span<const RunFacts> facts, std::uint64_t cell_count,
-                                std::span<const Estimator> estimators, std::optional<std::uint64_t> baseline,
-                                std::uint64_t seed) {
+                                std::span<const FigureValues> values, std::span<const RunFacts> facts,
+                                std::uint64_t cell_count, std::span<const Estimator> estimators,
+                                std::optional<std::uint64_t> baseline, std::uint64_t seed) {
   const std::size_t measure_count = estimators.size();
-  const Cells cells{trials, records, facts, cell_count};
+  const Cells cells{trials, records, values, facts, cell_count};
   std::vector<std::vector<Observation>> of_baseline(measure_count);
   for (std::size_t measure = 0; baseline && measure < measure_count; ++measure)
     of_baseline[measure] = cells.values(*baseline, measure);

@@ -44,9 +44,7 @@ std::string format_record(const TrialRecord& record) {
   append_number(line, record.cost.wall_s);
   append_number(line, record.cost.cpu_s);
   append_number(line, record.cost.peak_memory_bytes);
-  line += fmt::format(" {}", record.values.size());
-  for (const auto& value : record.values) append_number(line, value);
-  line += ' ';
+  line += " 0 ";
   const auto append_text = [&](const std::string& text) {
     for (const char c : text) line += static_cast<unsigned char>(c) < ' ' ? ' ' : c;
   };
@@ -110,7 +108,8 @@ std::optional<std::string_view> without_checksum(std::string_view line) {
   return line.substr(0, space);
 }
 
-std::optional<TrialRecord> parse_record(std::string_view line) {
+// \param unnamed receives the figures that an old format has stored without names.
+std::optional<TrialRecord> parse_record(std::string_view line, FigureValues& unnamed) {
   const auto text = without_checksum(line);
   if (!text) return std::nullopt;
   Words words{*text};
@@ -122,7 +121,7 @@ std::optional<TrialRecord> parse_record(std::string_view line) {
   record.cost.cpu_s = words.optional_number();
   record.cost.peak_memory_bytes = words.optional_number();
   for (auto left = words.number<std::uint32_t>(); left > 0 && !words.failed(); --left)
-    record.values.push_back(words.optional_number());
+    unnamed.push_back(words.optional_number());
   std::string_view rest = words.rest();
   record.failure = rest.substr(0, rest.find('\t'));
   for (rest.remove_prefix(record.failure.size()); !rest.empty();) {
@@ -164,6 +163,7 @@ std::optional<JournalHead> parse_head(const std::filesystem::path& file, std::st
 struct Content {
   std::optional<JournalHead> head;  ///< nullopt if the first line is damaged
   std::vector<TrialRecord> records;
+  std::map<std::uint64_t, FigureValues> unnamed_figures;
   struct Bytes {
     std::size_t begin = 0, count = 0;
   };
@@ -190,7 +190,10 @@ Content read_content(const std::filesystem::path& file) {
       if (content.head) continue;
     }
     if (line.find_first_not_of(kOverwritten) == std::string::npos) continue;
-    if (auto record = has_end ? parse_record(line) : std::nullopt) {
+    FigureValues unnamed;
+    if (auto record = has_end ? parse_record(line, unnamed) : std::nullopt) {
+      content.unnamed_figures.erase(record->trial);
+      if (!unnamed.empty()) content.unnamed_figures[record->trial] = std::move(unnamed);
       content.records.push_back(std::move(*record));
     } else {
       if (content.damaged.empty()) content.first_damaged = number;
@@ -249,6 +252,10 @@ void refuse_other_study(const std::filesystem::path& file, std::string_view stor
 
 }  // namespace
 
+bool StoredTrials::has_current_format() const {
+  return format == format_version(StoredFormat::journal);
+}
+
 Journal::Journal(FileDescriptor file) : file_(std::move(file)), next_sync_ns_(now_ns() + kSyncIntervalNs) {}
 
 Journal Journal::begin(const std::filesystem::path& file, std::string_view identity) {
@@ -277,6 +284,8 @@ Journal Journal::resume(const std::filesystem::path& file, std::string_view iden
                     "with --force (`stakemine report` shows the remaining results)",
                     file.string()));
   refuse_other_study(file, content.head->identity, identity);
+  if (content.head->format != format_version(StoredFormat::journal))
+    throw UserError(fmt::format("{}: its runs cannot be continued in its old format; name another --out", file.string()));
   journal.damaged_ = damaged_lines(content);
   truncate_file(journal.file_, content.complete_bytes);
   std::erase_if(content.damaged, [&](const Content::Bytes& line) { return line.begin >= content.complete_bytes; });
@@ -293,6 +302,7 @@ StoredTrials Journal::read(const std::filesystem::path& file) {
   StoredTrials stored{
       .identity = parse_hashes(head.identity), .records = {}, .damaged = damaged_lines(content), .format = head.format};
   for (auto& [trial, record] : latest) stored.records.push_back(std::move(record));
+  stored.unnamed_figures = std::move(content.unnamed_figures);
   return stored;
 }
 

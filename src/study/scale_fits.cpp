@@ -17,11 +17,6 @@ namespace {
 
 constexpr double kCostSpan = 1000, kLeastNodes = 100;
 
-std::optional<double> value_of(const TrialRecord& record, ScaleMeasure measure) {
-  const auto place = static_cast<std::size_t>(measure);
-  return place < record.values.size() ? record.values[place] : std::nullopt;
-}
-
 ScalingKind kind_of(std::span<const statistics::ScalingPoint> work) {
   constexpr double kAlike = 0.1;
   const auto [smallest, largest] = std::ranges::minmax_element(work, {}, &statistics::ScalingPoint::nodes);
@@ -35,7 +30,7 @@ ScalingKind kind_of(std::span<const statistics::ScalingPoint> work) {
 double assigned_flop(const TrialRecord& record) {
   const std::optional<Probe> run = probe_of(record);
   if (run && run->useful_shards > 0.0 && run->useful_flop) return run->shards * *run->useful_flop / *run->useful_shards;
-  return value_of(record, ScaleMeasure::work_flop).value_or(0);
+  return record.figure("work_flop").value_or(0);
 }
 
 // Seeds that give the same result are one observation, and must not narrow the intervals.
@@ -70,12 +65,12 @@ ScaleFits fit_scale(const ScaleStudy& study, std::span<const TrialRecord> record
       times[cell % times.size()][nodes].push_back(record.cost.wall_s);
     // Simulated times do not depend on the number of threads, so only runs with the first number are used.
     if (cell % times.size() != 0) continue;
-    speed_ups.push_back({nodes, value_of(record, ScaleMeasure::speed_up).value_or(0)});
-    const double work = value_of(record, ScaleMeasure::work_flop).value_or(0);
-    const double alone_s = speed_ups.back().value * value_of(record, ScaleMeasure::round_time_s).value_or(0);
+    speed_ups.push_back({nodes, record.figure("speed_up").value_or(0)});
+    const double work = record.figure("work_flop").value_or(0);
+    const double alone_s = speed_ups.back().value * record.figure("round_time_s").value_or(0);
     if (work > 0 && alone_s > 0) log_medians[nodes].push_back(std::log(work / alone_s));
     flop.push_back({nodes, assigned_flop(record)});
-    shards.push_back({nodes, value_of(record, ScaleMeasure::shards).value_or(0)});
+    shards.push_back({nodes, record.figure("shards").value_or(0)});
   }
   for (auto* const points : {&speed_ups, &flop, &shards}) *points = distinct_observations(*points);
   ScaleFits fits;
@@ -103,11 +98,11 @@ std::vector<LimitGain> gains_without_limits(const ScaleStudy& study, std::span<c
     if (!record.failure.empty() || record.trial >= study.trial_count()) continue;
     const Trial trial = study.trial(record.trial);
     const ScaleStudy::Cell cell = study.cell(trial.cell);
-    const double time_s = value_of(record, ScaleMeasure::round_time_s).value_or(0);
+    const double time_s = record.figure("round_time_s").value_or(0);
     const std::optional<Probe> run = probe_of(record);
     if (cell.nodes != study.sizes().back() || time_s <= 0 || (run && run->work == 0)) continue;
     // Under a deadline, a limit costs work instead of time.
-    const double work = run ? run->work : value_of(record, ScaleMeasure::work_flop).value_or(0);
+    const double work = run ? run->work : record.figure("work_flop").value_or(0);
     if (!cell.without) {
       usual_s[trial.repetition] = time_s;
       usual_flop[trial.repetition] = work;

@@ -24,6 +24,7 @@
 #include "study/judge/run_length.hpp"
 #include "study/own_work_trials.hpp"
 #include "study/process_meter.hpp"
+#include "study/runs/common_figures.hpp"
 #include "study/runs/random_draws.hpp"
 #include "study/runs/search_trials.hpp"
 #include "tasks/loaded_data.hpp"
@@ -191,10 +192,10 @@ class StudyLoop {
       if (records_failures && !summary.failure.empty())
         throw RunError(fmt::format("ended after round {}: {}", summary.rounds, summary.failure));
       record.digest = result.summary.digest;
-      record.values = study_.measure(trial, config, result);
+      record.figures = study_.measure(trial, config, result);
+      store_common_figures(result, record.figures);
       record.key_figures = experiment::key_figures_of(summary);
       record.notes = experiment::notes_of(result);
-      record.figures = study_.figures(trial, config, result);
       std::ranges::move(facts_to_store(trial, config, result, strikes), std::back_inserter(record.figures));
       // A target describes one episode, and only a user's own figures need all rounds.
       if (trial.repetition == 0 && !options_.target_accuracy && !options_.keeps_rounds)
@@ -234,6 +235,14 @@ class StudyLoop {
 };
 
 }  // namespace
+
+void store_figure(Figures& figures, std::string name, std::optional<double> value) {
+  if (value) figures.push_back({std::move(name), *value});
+}
+
+std::optional<double> TrialRecord::figure(std::string_view name) const {
+  return named_value(figures, name);
+}
 
 Part Part::parse(std::string_view text) {
   constexpr std::uint64_t kMostParts = 100'000;

@@ -89,14 +89,18 @@ Sweep::Sweep(SweepConfig config) : Sweep(config, experiment::parse_config_file(c
 
 Sweep::Sweep(SweepConfig config, config::Value base) : Sweep(std::move(config), std::move(base), {}) {}
 
-Sweep::Sweep(SweepConfig config, config::Value base, CellMaker make_cell)
-    : config_(std::move(config)), base_(std::move(base)), make_cell_(std::move(make_cell)) {
+Sweep::Sweep(SweepConfig config, config::Value base, CellMaker make_cell, DesignMaker make_design)
+    : config_(std::move(config)),
+      base_(std::move(base)),
+      make_cell_(std::move(make_cell)),
+      make_design_(std::move(make_design)) {
   if (!base_.is_object())
     throw UserError(fmt::format("{}: found {}; expected an object", config_.base.path, base_.kind()));
   config::refuse_stress_file(base_, config_.base.path);
   if (!config_.set.list.empty()) unchanged_base_ = base_;
   for (const config::Override& change : config_.set.list) config::apply_override(base_, change);
-  if (!make_cell_) experiment::check_reference_speed_of_base(base_, [this] { return config_with({}); });
+  if (!make_cell_ && !make_design_)
+    experiment::check_reference_speed_of_base(base_, [this] { return config_with({}); });
   name_ambiguous_axes(config_.axes);
   std::set<std::string> names;
   for (std::size_t i = 0; i < config_.axes.size(); ++i) {
@@ -150,7 +154,7 @@ Sweep::Sweep(SweepConfig config, config::Value base, CellMaker make_cell)
 
 // The changes join the sweep's "set", so that the printed commands have them too.
 void Sweep::keep_recorded_counts() {
-  if (make_cell_) return;
+  if (make_cell_ || make_design_) return;
   std::set<std::vector<std::string>> paths;
   for (const config::Axis& axis : axes_)
     for (const config::AxisPoint& point : axis.points)
@@ -235,6 +239,7 @@ experiment::ExperimentConfig Sweep::config(std::uint64_t cell) const {
     if (!attack_baselines_) config.report.attack_baselines = false;
     return config;
   } catch (const UserError& error) {
+    if (config_.preferred_end) throw;  // The user has written no sweep file.
     throw UserError(prefixed(fmt::format("{}: {}: ", config_.file, name(cell)), error));
   }
 }

@@ -9,6 +9,7 @@
 #include "config/stress_file.hpp"
 #include "core/platform/code_file.hpp"
 #include "input/json/json.hpp"
+#include "study/judge/run_share.hpp"
 
 #include <algorithm>
 
@@ -115,6 +116,10 @@ const config::ObjectDescription& SweepConfig::description() {
                  "Conditions that the means of a design must meet, such as \"round_s <= 60 s\". Each has a number of "
                  "summary.json, <= or >=, and a limit. The config's currency may follow a limit on cost, as in "
                  "\"cost/total <= 5 EUR\".")
+          .field("in_runs", &SweepConfig::in_runs,
+                 "The share of the runs in which all conditions must hold, such as \"95 %\". Default: the conditions "
+                 "apply to the means.",
+                 {.dimension = config::Dimension::share, .range = kLegalSharesOfRuns})
           .field(
               "least", &SweepConfig::least,
               "A number of summary.json, such as /cost/per_round. The answer is the design that meets the conditions "
@@ -141,6 +146,8 @@ const config::ObjectDescription& SweepConfig::description() {
               report_error("most", "cannot be combined with least; expected one of the two");
             if (sweep.require && sweep.require->size() > kMostConditions)
               report_error("require", fmt::format("has too many conditions; expected at most {}", kMostConditions));
+            if (sweep.in_runs && (!sweep.require || sweep.require->empty()))
+              report_error("in_runs", R"(needs a condition; add one, such as "require": ["round_s <= 60 s"])");
             if (sweep.require && !sweep.has_goal()) {
               report_error("require", R"(needs "least" or "most", such as "least": "/cost/per_round")");
             } else if (sweep.metrics.empty() && !sweep.has_goal()) {

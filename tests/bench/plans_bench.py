@@ -3,6 +3,7 @@
 """Measures how far `plan`, goals and the advice of `scale` can be trusted, and what their checks cost.
 
 answers  whether the answers of 40 noisy studies hold on 300 other seeds, and their CPU time beside an older program
+tails    whether the answers with `--in-runs` hold in that share of 4,000 other seeds
 warm-up  whether ten plans with a slow start are confirmed wrongly, and how many sound studies get a false alarm
 time     the CPU time of the shipped sweeps and plans, beside an older program
 """
@@ -16,15 +17,17 @@ import random
 import subprocess
 import sys
 import tempfile
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
-from statistics import fmean, stdev
+from statistics import fmean, median, stdev
 
 from scale_bench import Json, Program
 
 CONFIGS = Path(__file__).resolve().parents[2] / "configs"
 OTHER_SEEDS, FIRST_OTHER_SEED = 300, 100_000
 LONG_RUN_ROUNDS = 20_000
+TAIL_SEEDS = 4000
+SHARES_OF_RUNS = (0.8, 0.9, 0.95, 0.95, 0.99)
 STUDENT_T = 1.97  # for a 95 % interval of 300 values
 MAX_MISSES, MIN_ANSWERED, MAX_TIME = 2 / 40, 30 / 40, 1.5
 PLANS = {
@@ -44,6 +47,7 @@ class Question:
     figure: str
     limit: float
     study: str = "field"  # or "plan" and "sweep" of a file, or "scale"
+    in_runs: float | None = None
 
 
 def random_question(draw: random.Random, case: int) -> Question:
@@ -118,9 +122,9 @@ def clearly_exceeds(values: list[float], limit: float) -> bool:
     return fmean(values) - STUDENT_T * stdev(values) / len(values) ** 0.5 > limit
 
 
-def on_other_seeds(program: Program, changes: Json, figure: str) -> list[float]:
+def on_other_seeds(program: Program, changes: Json, figure: str, seeds: int = OTHER_SEEDS) -> list[float]:
     axis = {"pointer": "/seed", "values": [FIRST_OTHER_SEED]}
-    sweep = {"base": "network.json", "set": changes, "repetitions": OTHER_SEEDS, "metrics": [figure], "axes": [axis]}
+    sweep = {"base": "network.json", "set": changes, "repetitions": seeds, "metrics": [figure], "axes": [axis]}
     (program.folder / "sweep.json").write_text(json.dumps(sweep))
     program.call("sweep", "sweep.json", "--threads", 1)
     return [float(row[figure]) for row in csv.DictReader((program.folder / "out/sweep.csv").read_text().splitlines())]
@@ -138,6 +142,8 @@ def ask(program: Program, network: Json, question: Question) -> float:
         goal = {"base": "network.json", "repetitions": 5, "axes": [axis], "least": "miners", "require": [require]}
         (program.folder / "goal.json").write_text(json.dumps(goal))
         words = [question.study, "goal.json"]
+    if question.in_runs is not None:
+        words.append(f"--in-runs={question.in_runs}")
     try:
         return program.cpu_s(*words)
     except subprocess.CalledProcessError as error:
@@ -194,6 +200,42 @@ def measure_answers(new: Program, old: Program | None, cases: range) -> bool:
     return holds and (not old or new_s <= MAX_TIME * old_s)
 
 
+def true_share_of_answer(program: Program, network: Json, question: Question) -> float | None:
+    """Returns the share of the runs in which the confirmed answer meets the condition."""
+    ask(program, network, question)
+    value = confirmed_value(program, question)
+    if value is None:
+        return None
+    values = on_other_seeds(program, {question.pointer: value}, question.figure, TAIL_SEEDS)
+    return fmean(figure <= question.limit for figure in values)
+
+
+def measure_tails(program: Program, cases: range) -> bool:
+    """The answers for the mean get the same test, which shows that it can fail."""
+    asked = 0
+    allowances: list[float] = []  # For each confirmed answer: its misses, as a part of those that its share allows.
+    mean_misses: list[bool] = []
+    for case in cases:
+        question, network = random_case(case)
+        if question.study == "scale":
+            continue
+        asked += 1
+        wanted = SHARES_OF_RUNS[case % len(SHARES_OF_RUNS)]
+        share = true_share_of_answer(program, network, replace(question, in_runs=wanted))
+        words = "not confirmed"
+        if share is not None:
+            allowances.append((1 - share) / (1 - wanted))
+            words = f"holds in {share:.2%}"
+        print(f"case {case}, {question.kind}, {wanted:.0%}: {words}", flush=True)
+        if (share_for_mean := true_share_of_answer(program, network, question)) is not None:
+            mean_misses.append(share_for_mean < wanted)
+    misses = sum(allowance > 1 for allowance in allowances)
+    print(f"tails: {len(allowances)} of {asked} are confirmed, and {misses} of these miss their share")
+    print(f"the median answer has {median(allowances):.0%} of the misses that its share allows")
+    print(f"without --in-runs: {len(mean_misses)} are confirmed, and {sum(mean_misses)} of these miss that share")
+    return misses <= len(allowances) / 20 and len(allowances) >= asked / 2
+
+
 def measure_slow_starts(program: Program) -> bool:
     wrong = 0
     for seed, question in enumerate(slow_starts()):
@@ -244,19 +286,23 @@ def measure_time(new: Program, old: Program, names: list[str]) -> bool:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("measure", choices=["answers", "warm-up", "time"])
+    parser.add_argument("measure", choices=["answers", "tails", "warm-up", "time"])
     parser.add_argument("program")
     parser.add_argument("older_program", nargs="?", help="default: the program itself")
     parser.add_argument("--cases", type=int, default=40, help="number of noisy plans (default: 40)")
+    parser.add_argument("--first", type=int, default=0, help="number of the first noisy plan; it seeds the questions")
     parser.add_argument("--only", nargs="+", default=[], metavar="STUDY", help="time only these, such as sweeps/privacy")
     arguments = parser.parse_args()
+    cases = range(arguments.first, arguments.first + arguments.cases)
     with tempfile.TemporaryDirectory() as folder:
         new = Program(arguments.program, Path(folder))
         old = Program(arguments.older_program or arguments.program, Path(folder)).in_folder("older")
         if arguments.measure == "warm-up":
-            return 0 if all([measure_slow_starts(new), measure_false_alarms(new, range(arguments.cases))]) else 1
+            return 0 if all([measure_slow_starts(new), measure_false_alarms(new, cases)]) else 1
+        if arguments.measure == "tails":
+            return 0 if measure_tails(new, cases) else 1
         if arguments.measure == "answers":
-            return 0 if measure_answers(new, old if arguments.older_program else None, range(arguments.cases)) else 1
+            return 0 if measure_answers(new, old if arguments.older_program else None, cases) else 1
         return 0 if measure_time(new, old, arguments.only) else 1
 
 

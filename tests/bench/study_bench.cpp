@@ -28,9 +28,9 @@ class TinyCells final : public study::Study {
     return {.cell = index, .repetition = 0, .seed = index};
   }
   [[nodiscard]] ExperimentConfig config(std::uint64_t) const override { return tiny(); }
-  [[nodiscard]] std::vector<std::optional<double>> measure(const study::Trial&, const ExperimentConfig&,
-                                                           const RunResult& result) const override {
-    return {result.summary.virtual_time_s};
+  [[nodiscard]] study::Figures measure(const study::Trial&, const ExperimentConfig&,
+                                       const RunResult& result) const override {
+    return {{"virtual_time_s", result.summary.virtual_time_s}};
   }
 
  private:

@@ -72,8 +72,8 @@ class Trials final : public study::Study {
     return {.cell = index / 2, .repetition = index % 2, .seed = 7 + index % 2};
   }
   [[nodiscard]] experiment::ExperimentConfig config(std::uint64_t) const override { return {}; }
-  [[nodiscard]] std::vector<std::optional<double>> measure(const study::Trial&, const experiment::ExperimentConfig&,
-                                                           const experiment::RunResult&) const override {
+  [[nodiscard]] study::Figures measure(const study::Trial&, const experiment::ExperimentConfig&,
+                                       const experiment::RunResult&) const override {
     return {};
   }
 };

@@ -26,14 +26,14 @@ StudyResult example() {
   for (std::uint64_t i = 0; i < 4; ++i) {
     study.records[i].trial = i;
     study.records[i].digest = "d" + std::to_string(i);
-    study.records[i].values = {1.5 + static_cast<double>(i)};
+    study.values.push_back({1.5 + static_cast<double>(i)});
     study.records[i].cost.wall_s = 0.25;
   }
   study.records[3].failure = "no data";
   study.records[3].digest.clear();
-  study.records[3].values.clear();
+  study.values[3] = {std::nullopt};
   study.baseline = 0;
-  study.summaries = study::summarise_cells(study.trials, study.records, 2, 1, study.baseline, 7);
+  study.summaries = study::summarise_cells(study.trials, study.records, study.values, 2, 1, study.baseline, 7);
   return study;
 }
 

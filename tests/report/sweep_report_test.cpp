@@ -35,7 +35,7 @@ class SweepPage : public testing::Test {
     for (std::uint64_t index = 0; index < made.size(); ++index) {
       made[index].trial = index;
       made[index].digest = "d";
-      made[index].values = {static_cast<double>(sweep.trial(index).cell), std::nullopt};
+      made[index].figures = {{"messages", static_cast<double>(sweep.trial(index).cell)}};
     }
     return made;
   }
@@ -78,7 +78,7 @@ TEST_F(SweepPage, StatesMissingAndFailedRuns) {
   some.resize(3);
   some[2].failure = "no memory";
   some[2].digest.clear();
-  some[2].values.clear();
+  some[2].figures.clear();
   const SweepReport report = make_sweep_report(grid, {"messages", "speed_up"}, some);
   EXPECT_FALSE(report.is_complete);
   const std::string text = config::to_json(*data(page(report)).find("story"));

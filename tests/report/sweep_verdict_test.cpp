@@ -5,6 +5,7 @@
 #include "report/answer/findings_of.hpp"
 #include "report/answer/verdicts.hpp"
 #include "report/scratch_folder.hpp"
+#include "study/runs/run_view.hpp"
 
 #include <fmt/core.h>
 #include <gmock/gmock.h>
@@ -43,7 +44,8 @@ std::string judged(const Grid& grid) {
   for (std::uint64_t index = 0; index < records.size(); ++index) {
     const study::Trial trial = sweep.trial(index);
     records[index].trial = index;
-    records[index].values = {grid.values[trial.cell][trial.repetition]};
+    study::store_figure(records[index].figures, study::stored_name(sweep.sweep_config().metrics.front()),
+                        grid.values[trial.cell][trial.repetition]);
     if (!grid.attack_success.empty())
       records[index].key_figures = {{"attack/targeted_success_rate", grid.attack_success[trial.cell]}};
   }

@@ -48,9 +48,9 @@ class OneNetwork final : public Study {
     return {.cell = 0, .repetition = index, .seed = index};
   }
   [[nodiscard]] experiment::ExperimentConfig config(std::uint64_t) const override { return config_; }
-  [[nodiscard]] std::vector<std::optional<double>> measure(const Trial&, const experiment::ExperimentConfig&,
-                                                           const experiment::RunResult& result) const override {
-    return {static_cast<double>(result.summary.rounds)};
+  [[nodiscard]] Figures measure(const Trial&, const experiment::ExperimentConfig&,
+                                const experiment::RunResult& result) const override {
+    return {{"rounds", static_cast<double>(result.summary.rounds)}};
   }
 
   // Returns how many runs have completed both rounds.
@@ -61,7 +61,7 @@ class OneNetwork final : public Study {
     EXPECT_TRUE(run_study(*this, check_cells(*this), journal, options));
     std::uint64_t complete = 0;
     for (const TrialRecord& record : journal.records())
-      if (record.values == std::vector<std::optional<double>>{2.0}) ++complete;
+      if (record.figure("rounds") == 2.0) ++complete;
     return complete;
   }
 

@@ -20,7 +20,7 @@ TrialRecord example(std::uint64_t trial) {
   TrialRecord record;
   record.trial = trial;
   record.digest = "0123456789abcdef0123456789abcdef";
-  record.values = {0.1 + static_cast<double>(trial), std::nullopt, -1e-300, std::numeric_limits<double>::infinity()};
+  record.figures = {{"a", 0.1 + static_cast<double>(trial)}, {"b", -1e-300}, {"/c", std::numeric_limits<double>::infinity()}};
   record.cost = {.wall_s = 0.25, .cpu_s = 1.0 / 3, .peak_memory_bytes = std::nullopt};
   return record;
 }
@@ -29,7 +29,8 @@ void expect_equal(const TrialRecord& a, const TrialRecord& b) {
   EXPECT_EQ(a.trial, b.trial);
   EXPECT_EQ(a.failure, b.failure);
   EXPECT_EQ(a.digest, b.digest);
-  EXPECT_EQ(a.values, b.values);
+  EXPECT_EQ(a.figures.size(), b.figures.size());
+  for (const auto& [name, value] : a.figures) EXPECT_EQ(b.figure(name), value);
   EXPECT_EQ(a.cost.wall_s, b.cost.wall_s);
   EXPECT_EQ(a.cost.cpu_s, b.cost.cpu_s);
   EXPECT_EQ(a.cost.peak_memory_bytes, b.cost.peak_memory_bytes);

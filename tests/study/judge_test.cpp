@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/judge/judge.hpp"
 
-#include "study/old_formats.hpp"
-
 #include <cmath>
 #include <utility>
 #include <vector>
@@ -63,17 +61,6 @@ TEST(Judge, NeedsTheSeedsOfItsTable) {
   EXPECT_EQ(fewest_new_seeds({}, {.has_varied = true}), 10U);
   EXPECT_EQ(fewest_new_seeds({}, {}), 3U);
   EXPECT_EQ(fewest_new_seeds({.has_rare_faults = true, .is_at_boundary = false}, {.has_varied = true}), 1U);
-}
-
-TEST(Judge, AsksAnOldJournalOnlyForItsOwnRuns) {
-  Scripted unlucky, unstruck;
-  unlucky.margin = [](std::uint64_t seed) { return seed == 6 ? -10.0 : 1.0; };
-  Judge first, second;
-  EXPECT_TRUE(decide_as_old_judge(first, unlucky, {5, 5}));
-  EXPECT_EQ(unlucky.tested, (Ranges{{5, 5}}));
-  EXPECT_TRUE(decide_as_old_judge(second, unstruck, {5, 5}));
-  EXPECT_EQ(unstruck.last, Ruling::confirmed);
-  EXPECT_EQ(unstruck.tested.back().second, 40U);
 }
 
 TEST(Judge, WaitsForEachFaultHoweverNoisyTheSeedsAre) {

@@ -3,6 +3,8 @@
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/study/limit_search.hpp"
 
+#include "study/runs/common_figures.hpp"
+
 #include <fmt/core.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -32,7 +34,9 @@ std::vector<LimitGain> gains_of(const Parts& parts) {
     const experiment::ExperimentConfig config = study.config(trial.cell);
     TrialRecord& record = records.emplace_back();
     record.trial = index;
-    record.values = study.measure(trial, config, experiment::simulate(config));
+    const experiment::RunResult result = experiment::simulate(config);
+    record.figures = study.measure(trial, config, result);
+    store_common_figures(result, record.figures);
   }
   return gains_without_limits(study, records);
 }

@@ -70,11 +70,13 @@ TEST(ScaleStudy, ComputesTheUsersFigureOnlyForTheCurve) {
   options.figures.emplace_back("twice", [](const experiment::RunResult& run) { return 2 * static_cast<double>(run.summary.miners); });
   const ScaleStudy study{plain.base(), options};
   const experiment::RunResult result = experiment::simulate(study.config(0));
-  const std::vector<experiment::KeyFigure> figures = study.figures(study.trial(0), study.config(0), result);
-  ASSERT_EQ(figures.size(), 1U);
-  EXPECT_EQ(figures[0].path, "twice");
-  EXPECT_EQ(figures[0].value, 14);
-  EXPECT_TRUE(study.figures(study.trial(1), study.config(1), result).empty());
+  const auto figure_of_trial = [&](std::uint64_t index) {
+    TrialRecord record;
+    record.figures = study.measure(study.trial(index), study.config(index), result);
+    return record.figure("twice");
+  };
+  EXPECT_EQ(figure_of_trial(0), 14);
+  EXPECT_EQ(figure_of_trial(1), std::nullopt);
   EXPECT_NE(study.identity(), plain.identity());
 }
 
@@ -91,21 +93,22 @@ TEST(ScaleStudy, MeasuresAgreeWithAManualCalculation) {
                                    "net.json"),
       {.nodes = {kMiners}, .threads = {1}, .repetitions = 1}};
   experiment::ExperimentConfig config = study.config(0);
-  const auto values = study.measure(study.trial(0), config, experiment::simulate(config));
-  const auto value = [&](ScaleMeasure measure) { return values[static_cast<std::size_t>(measure)].value(); };
+  TrialRecord record;
+  record.figures = study.measure(study.trial(0), config, experiment::simulate(config));
+  const auto value = [&](std::string_view measure) { return record.figure(measure).value(); };
   const double round_s = 0.18 + 1 + 0.18;
-  EXPECT_NEAR(value(ScaleMeasure::round_time_s), round_s, 1e-6);
-  EXPECT_NEAR(value(ScaleMeasure::work_flop), 20e9, 1);
-  EXPECT_NEAR(value(ScaleMeasure::speed_up), 20 / round_s, 1e-6);
-  EXPECT_NEAR(value(ScaleMeasure::efficiency), 1 / round_s, 1e-6);
-  EXPECT_EQ(value(ScaleMeasure::messages), 40);
-  EXPECT_EQ(value(ScaleMeasure::bytes), 40e6);
-  EXPECT_EQ(value(ScaleMeasure::participants), 20);
-  EXPECT_NEAR(value(ScaleMeasure::hub_utilisation_to_nodes), 0.16 / round_s, 1e-6);
-  EXPECT_NEAR(value(ScaleMeasure::hub_limit_speed_up), 20 / 0.16, 1e-3);
-  EXPECT_NEAR(value(ScaleMeasure::compute_s), 1, 1e-9);
-  EXPECT_NEAR(value(ScaleMeasure::transfer_s), 0.2, 1e-9);
-  EXPECT_NEAR(value(ScaleMeasure::hub_s), round_s - 1.2, 1e-6);
+  EXPECT_NEAR(value("round_time_s"), round_s, 1e-6);
+  EXPECT_NEAR(value("work_flop"), 20e9, 1);
+  EXPECT_NEAR(value("speed_up"), 20 / round_s, 1e-6);
+  EXPECT_NEAR(value("efficiency"), 1 / round_s, 1e-6);
+  EXPECT_EQ(value("messages"), 40);
+  EXPECT_EQ(value("bytes"), 40e6);
+  EXPECT_EQ(value("participants"), 20);
+  EXPECT_NEAR(value("hub_utilisation_to_nodes"), 0.16 / round_s, 1e-6);
+  EXPECT_NEAR(value("hub_limit_speed_up"), 20 / 0.16, 1e-3);
+  EXPECT_NEAR(value("compute_s"), 1, 1e-9);
+  EXPECT_NEAR(value("transfer_s"), 0.2, 1e-9);
+  EXPECT_NEAR(value("hub_s"), round_s - 1.2, 1e-6);
 }
 
 TEST(ScaleStudy, RemovesNoLimitsUnderTheWallClock) {
@@ -130,9 +133,7 @@ std::vector<TrialRecord> made_up(const ScaleStudy& study, double (*work)(double)
     const auto nodes = static_cast<double>(study.cell(study.trial(index).cell).nodes);
     TrialRecord& record = records.emplace_back();
     record.trial = index;
-    record.values.resize(kScaleMeasures);
-    record.values[static_cast<std::size_t>(ScaleMeasure::work_flop)] = work(nodes);
-    record.values[static_cast<std::size_t>(ScaleMeasure::speed_up)] = speed_up(nodes);
+    record.figures = {{"work_flop", work(nodes)}, {"speed_up", speed_up(nodes)}};
     record.cost.wall_s = 1e-6 * nodes * nodes;
   }
   return records;

@@ -34,12 +34,12 @@ class SmallStudy final : public Study {
     config.miners.front().count = cell + 2;
     return config;
   }
-  [[nodiscard]] std::vector<std::optional<double>> measure(const Trial& trial, const experiment::ExperimentConfig&,
-                                                           const experiment::RunResult& result) const override {
+  [[nodiscard]] Figures measure(const Trial& trial, const experiment::ExperimentConfig&,
+                                const experiment::RunResult& result) const override {
     if (trial.cell == broken_cell) throw UserError("small: broken on purpose");
     ++runs;
     threads = result.summary.threads;
-    return {result.summary.virtual_time_s, static_cast<double>(result.summary.messages), std::nullopt};
+    return {{"time", result.summary.virtual_time_s}, {"messages", static_cast<double>(result.summary.messages)}};
   }
 
  private:

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import re
 import unittest
 
 from study_case import StudyCase
@@ -11,6 +12,8 @@ COUNT, DEADLINE = "/miners/0/count", "/protocol/deadline"
 JOB = {"seed": 1, "rounds": 3, "task": {"type": "synthetic", "shards": 8, "shard_time": 1}, "miners": [{"count": 8}]}
 NOISY = JOB | {"miners": [{"count": 8, "slowdown": {"type": "lognormal", "sigma": 0.05}}]}
 LOSSY = NOISY | {"faults": {"loss": {"rate": 0.001}}, "protocol": {"deadline": 60}}
+RULINGS = ("Confirmed", "Refuted", "No margin", "Not confirmed", "by chance", "rare", "longer runs", "slower")
+WARNINGS = {"noise", "warm_up", "early_end", "unfinished_study"}
 
 
 class SameQuestions(StudyCase):
@@ -31,7 +34,16 @@ class SameQuestions(StudyCase):
         answers["file"] = (self.read("file/summary.json")["set"][pointer], text)
         text = self.call("sweep", "goal.json", "--out=sweep", "--force")
         answers["sweep"] = (self.read("sweep/advice.json")[0]["set"][pointer], text)
+        for study in ("file", "sweep"):
+            self.assertEqual(self.doubts(study), self.doubts("field"), study)
         return answers
+
+    def doubts(self, out: str) -> tuple[set[str], set[str]]:
+        """Returns the rulings on the answer, and the kinds of the warnings that are about it."""
+        findings = [finding for finding in self.read(f"{out}/findings.json") if finding["rank"] != "detail"]
+        checks = " ".join(finding["clause"] for finding in findings if finding["topic"] == "check")
+        kinds = {finding["kind"] for finding in findings if finding["rank"] == "warning"}
+        return {ruling for ruling in RULINGS if ruling in checks}, kinds & WARNINGS
 
     def advice(self, nodes: int, pointer: str, *words: str) -> dict:
         self.call("scale", "network.json", f"--nodes={nodes}", *words, "--out=scale", "--force")
@@ -81,6 +93,43 @@ class SameQuestions(StudyCase):
             self.assertIn("Confirmed on 320 new seeds", text)
         advice = self.advice(4, "/network/link/latency", "--set=/network/link/latency=5")
         self.assertEqual((advice["new_seeds"], advice["confirmed"]), (20, False))
+
+    def test_all_try_noise_if_equal_miners_stay_in_step(self) -> None:
+        task = {"type": "synthetic", "shards": 840, "shard_work": "20 Gflop", "shard_size": "125 MB", "result_size": 0}
+        links = {"hub": {"bandwidth": "1 Gbit/s"}, "link": {"latency": "1 ms", "bandwidth": "1 Gbit/s"}}
+        network = JOB | {"rounds": 1, "task": task, "protocol": {"dispatch": {}}, "network": links}
+        for study, (value, text) in self.least(network, COUNT, [10, 25, 43, 60], "round_s <= 20 min").items():
+            self.assertEqual(value, 43, study)
+            self.assertRegex(text, r"With 5 % of noise in their speed, the answer is (`x = )?[12]\d\b")
+            self.assertEqual(self.doubts(study), ({"Confirmed"}, {"noise"}))
+
+    def test_all_doubt_an_answer_that_holds_only_at_the_start(self) -> None:
+        outages = {"type": "exponential", "up": 6000, "down": 6000, "effect": "leave", "start": "up"}
+        network = JOB | {"faults": {"churn": [outages]}, "protocol": {"deadline": 30}}
+        for study, (value, _) in self.least(network, COUNT, [2, 4, 8], "round_s <= 2.5 s").items():
+            self.assertEqual(value, 4, study)
+            self.assertEqual(self.doubts(study), ({"Not confirmed", "longer runs"}, {"warm_up"}))
+
+    def test_a_rival_that_fails_in_longer_runs_is_no_doubt_about_the_winner(self) -> None:
+        network = JOB | {"rounds": 15, "task": JOB["task"] | {"shards": 80, "result_size": 0}}
+        network["faults"] = {"loss": {"rate": 0.002}}
+        network["protocol"] = {"deadline": "2 s", "reassign": 3, "dispatch": {"chunk": 1}}
+        network["incentives"] = {"slashing": {"downtime": 0.001, "missed_share": 0}}
+        self.write("network.json", network)
+        axes = [{"name": "slash", "pointer": "/incentives/slashing/downtime", "values": [0.001, 1]}]
+        self.write("sweep.json", {"base": "network.json", "metrics": ["round_s"], "repetitions": 5, "axes": axes})
+        self.assertIn("a longer run with `slash = 1` has failed", self.call("sweep", "sweep.json", "--out=out"))
+        self.assertEqual(self.doubts("out")[0], {"Confirmed"})
+
+    def test_a_decision_states_the_loss_of_a_long_run(self) -> None:
+        network = {"rounds": 5, "task": {"type": "timing", "parameters": 1000000, "step_time": "1 s"}}
+        network["miners"] = [{"count": 10, "slowdown": {"type": "lognormal", "sigma": 0.7}}]
+        network["faults"] = {"churn": [{"type": "exponential", "up": "600 s", "down": "30 s", "start": "up"}]}
+        self.write("network.json", network | {"protocol": {"deadline": "300 s"}})
+        text = self.call("scale", "network.json", "--nodes=20", "--out=out")
+        self.call("run", "out/decision.json", "--rounds=4000", "--out=long")
+        stated = [float(share) for share in re.findall(r"([\d.]+) %", text.partition("longest wait for a miner")[2])]
+        self.assertAlmostEqual(max(stated) / 100, self.read("long/summary.json")["lost_share"], delta=0.015)
 
     def test_a_deadline_has_a_margin(self) -> None:
         # One miner never answers. The others need 12.04 s, or 14.2 s on slower hardware.

@@ -28,6 +28,11 @@ class StudyCase(unittest.TestCase):
         self.assertIn(done.returncode, (0, 1) if status is None else (status,), done.stdout + done.stderr)
         return words_of(done)
 
+    def printed_json(self, *words):
+        done = subprocess.run([PROGRAM, *words, "--json"], cwd=self.folder, capture_output=True, text=True, check=False)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return json.loads(done.stdout)
+
     def write(self, name, content):
         (self.folder / name).write_text(content if isinstance(content, str) else json.dumps(content))
 

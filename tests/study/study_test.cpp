@@ -27,7 +27,8 @@ void expect_same_results(const std::vector<TrialRecord>& a, const std::vector<Tr
   for (std::size_t i = 0; i < a.size(); ++i) {
     EXPECT_EQ(a[i].trial, b[i].trial);
     EXPECT_EQ(a[i].digest, b[i].digest);
-    EXPECT_EQ(a[i].values, b[i].values);
+    EXPECT_EQ(a[i].figures.size(), b[i].figures.size());
+    for (const auto& [name, value] : a[i].figures) EXPECT_EQ(b[i].figure(name), value);
     EXPECT_EQ(a[i].failure, b[i].failure);
   }
 }
@@ -39,8 +40,9 @@ TEST(Study, EachTrialIsTheRunOfItsCellUnderItsSeed) {
   for (const TrialRecord& record : records) {
     experiment::ExperimentConfig config = study.config(study.trial(record.trial).cell);
     config.seed = study.trial(record.trial).seed;
-    EXPECT_EQ(record.digest, experiment::simulate(config).summary.digest);
-    EXPECT_EQ(record.values[2], std::nullopt);
+    const experiment::RunResult result = experiment::simulate(config);
+    EXPECT_EQ(record.digest, result.summary.digest);
+    EXPECT_EQ(record.figure("time"), result.summary.virtual_time_s);
   }
 }
 
@@ -134,8 +136,8 @@ TEST(Study, ACellThatNeedsTooMuchMemoryIsRefusedBeforeAnythingRuns) {
       if (cell == 1) config.miners.front().count = 4'000'000'000;
       return config;
     }
-    [[nodiscard]] std::vector<std::optional<double>> measure(const Trial&, const experiment::ExperimentConfig&,
-                                                             const experiment::RunResult&) const override {
+    [[nodiscard]] Figures measure(const Trial&, const experiment::ExperimentConfig&,
+                                  const experiment::RunResult&) const override {
       return {};
     }
   };

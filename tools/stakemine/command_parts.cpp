@@ -11,6 +11,7 @@
 #include "core/shell_command.hpp"
 #include "engine/thread_limits.hpp"
 #include "input/table/csv.hpp"
+#include "report/results/study_json.hpp"
 #include "report/text/table.hpp"
 
 #include <algorithm>
@@ -153,7 +154,12 @@ double parse_target(const std::string& text) {
       fmt::format("--target: \"{}\" is not legal; expected a test accuracy from 0 to 1, such as 0.93 or 93%", text));
 }
 
-StudyTerminal::StudyTerminal(const StudyArguments& arguments, std::FILE* results)
+void print_study_json(const StudyArguments& arguments, const report::StudyJobResult& result) {
+  if (arguments.json && arguments.reports)
+    print_json([&](std::ostream& out) { report::write_study_json(out, result.directory); });
+}
+
+StudyTerminal::StudyTerminal(const StudyArguments& arguments)
     : style_(arguments.quiet ? report::ProgressStyle{.form = report::ProgressStyle::Form::silent}
                              : report::ProgressStyle::detect(STDERR_FILENO)),
       status_(style_, 0),
@@ -167,7 +173,7 @@ StudyTerminal::StudyTerminal(const StudyArguments& arguments, std::FILE* results
   options_.notify = print_note;
   if (arguments.quiet) return;
   options_.progress = [this](const report::StudyProgress& progress) { show(progress); };
-  options_.found = [this, results](const std::string& text) {
+  options_.found = [this, results = stream_of_results(arguments)](const std::string& text) {
     status_.update([&](report::Progress& line) {
       line.finish();
       print_result(text, results);

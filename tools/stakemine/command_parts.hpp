@@ -54,11 +54,18 @@ void explain_termination_at_limits();
 /// Parses a test accuracy, such as 0.93 or 93%. \throws UserError
 [[nodiscard]] double parse_target(const std::string& text);
 
+/// The stream that gets the result of a study in words.
+[[nodiscard]] inline std::FILE* stream_of_results(const StudyArguments& arguments) {
+  return arguments.json ? stderr : stdout;
+}
+/// Prints the JSON of a sweep or of `scale`, if the arguments ask for it.
+void print_study_json(const StudyArguments& arguments, const report::StudyJobResult& result);
+
 /// Connects the job of a study (report/study_job.hpp) with the terminal: its options, its messages and Ctrl-C.
 class StudyTerminal {
  public:
-  /// \param results where to print results as they are found. \throws UserError if the arguments contradict each other.
-  explicit StudyTerminal(const StudyArguments& arguments, std::FILE* results = stdout);
+  /// \throws UserError if the arguments contradict each other.
+  explicit StudyTerminal(const StudyArguments& arguments);
   StudyTerminal(const StudyTerminal&) = delete;
   StudyTerminal& operator=(const StudyTerminal&) = delete;
 

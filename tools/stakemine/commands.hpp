@@ -40,6 +40,7 @@ struct StudyArguments {
   std::string part{};                     ///< of a sweep, such as "3/16"; empty: everything
   bool reports = true;                    ///< false on a rank that leaves files and results to the first one
   std::optional<std::stop_token> stop{};  ///< absent: the command handles Ctrl-C itself
+  bool json = false;                      ///< standard output gets only JSON, and the usual result goes to standard error
 };
 
 struct ScaleArguments {
@@ -55,6 +56,7 @@ int scale_command(const ScaleArguments& arguments);
 
 struct PlanArguments {
   std::string config, least, most;
+  std::optional<std::string> in_runs;
   std::vector<std::string> require, sets;
   std::optional<std::uint64_t> seeds, seed, rounds;
   std::optional<std::uint32_t> threads;
@@ -65,6 +67,8 @@ int plan_command(const PlanArguments& arguments);
 
 struct SweepArguments {
   std::string sweep;
+  std::optional<std::string> in_runs;
+  std::optional<std::uint64_t> seeds;
   std::vector<std::string> sets;
   std::optional<std::uint32_t> threads;
   std::optional<double> target;
@@ -80,6 +84,7 @@ struct WhatIfArguments {
   double target = 0.95;
   std::uint64_t seeds = 5;
   std::string out;  ///< empty: <config>-whatif.html
+  bool json = false;
   std::vector<std::string> command_line;
 };
 int whatif_command(const WhatIfArguments& arguments);
@@ -95,9 +100,8 @@ int hub_command(const HubArguments& arguments);
 struct IncentivesArguments {
   std::string config;
   std::vector<std::string> sets;
-  std::optional<std::uint64_t> seed;
+  std::optional<std::uint64_t> seed, seeds;
   std::optional<std::uint32_t> threads;
-  bool json = false;
   StudyArguments study;
 };
 int incentives_command(const IncentivesArguments& arguments);

@@ -14,13 +14,14 @@
 namespace stakemine::tools {
 
 int incentives_command(const IncentivesArguments& arguments) {
-  StudyTerminal terminal{arguments.study, arguments.json ? stderr : stdout};
-  report::IncentivesJob job{read_network(arguments.config, arguments.sets, arguments.seed), arguments.threads,
-                            terminal.options()};
+  StudyTerminal terminal{arguments.study};
+  std::vector<std::string> sets = arguments.sets;
+  if (arguments.seeds) sets.push_back(fmt::format("/game/pairs={}", *arguments.seeds));
+  report::IncentivesJob job{read_network(arguments.config, sets, arguments.seed), arguments.threads, terminal.options()};
   if (!arguments.study.quiet) advise_profile(arguments.config, arguments.sets);
 
   const report::IncentivesJobResult done = terminal.run(job);
-  if (done.report && arguments.json && arguments.study.reports)
+  if (done.report && arguments.study.json && arguments.study.reports)
     print_json([&](std::ostream& out) { report::write_incentives_json(out, *done.report); });
   if (done.report && !arguments.study.quiet) {
     fmt::print(stderr, "  tried        {} in {}, {} on {}\n",

@@ -81,6 +81,14 @@ void add_study(CLI::App& app, StudyArguments& arguments, const std::string& name
       ->type_name("SECONDS");
   app.add_flag("--force", arguments.force, "Start the study again if its folder exists");
   app.add_flag("--quiet", arguments.quiet, "Print no progress and no summary");
+  app.add_flag("--json", arguments.json, "Print the result as JSON to standard output");
+}
+
+void add_in_runs(CLI::App& app, std::optional<std::string>& share) {
+  app.add_option_function<std::string>(
+         "--in-runs", [&share](const std::string& text) { share = text; },
+         "The conditions must hold in this share of the runs, such as 95% (default: for the means)")
+      ->type_name("SHARE");
 }
 
 void add_scale(CLI::App& app, ScaleArguments& arguments) {
@@ -94,7 +102,7 @@ void add_scale(CLI::App& app, ScaleArguments& arguments) {
       ->required()
       ->type_name("N,N,...");
   scale.add_option("--threads", arguments.threads, "Numbers of threads (0: one per core)")->type_name("N,N,...");
-  add_number(scale, "--repetitions", arguments.repetitions,
+  add_number(scale, "--seeds,--repetitions", arguments.repetitions,
              "Number of seeds per network size (default: up to 5, with at most 100,000 miners in total)");
   scale.add_option("--set", arguments.sets, "Set one value of the config (null: its default); may be repeated")
       ->type_name("/POINTER=VALUE")
@@ -127,6 +135,8 @@ void add_sweep(CLI::App& app, SweepArguments& arguments) {
   sweep.add_option("--set", arguments.sets, "Set one value of the sweep file (null: its default); may be repeated")
       ->type_name("/POINTER=VALUE")
       ->allow_extra_args(false);
+  add_number(sweep, "--seeds", arguments.seeds, "Number of seeds for each cell, instead of the file's repetitions");
+  add_in_runs(sweep, arguments.in_runs);
   add_number(sweep, "--threads", arguments.threads, "Number of threads (0: one per core)");
   add_target(sweep, arguments.target,
              "Report when the test accuracy reaches this value, instead of the sweep file's target");
@@ -152,6 +162,7 @@ void add_plan(CLI::App& app, PlanArguments& arguments) {
                   R"(A number of summary.json and its limit: "round_s <= 20 s"; may be repeated)")
       ->type_name("CONDITION")
       ->allow_extra_args(false);
+  add_in_runs(plan, arguments.in_runs);
   add_number(plan, "--seeds", arguments.seeds, "Number of seeds for each value (default: 5, or the sweep file's)");
   plan.add_option("--set", arguments.sets, "Set one value of the file (null: its default); may be repeated")
       ->type_name("/POINTER=VALUE")
@@ -180,6 +191,7 @@ void add_whatif(CLI::App& app, WhatIfArguments& arguments) {
   whatif.add_option("--set", arguments.sets, "Set one value of the config (null: its default); may be repeated")
       ->type_name("/POINTER=VALUE")
       ->allow_extra_args(false);
+  whatif.add_flag("--json", arguments.json, "Print the runs as JSON to standard output");
   whatif.add_option("--out", arguments.out, "The page's file (default: <config>-whatif[-<k>].html)")->type_name("FILE");
 }
 
@@ -205,7 +217,8 @@ void add_incentives(CLI::App& app, IncentivesArguments& arguments) {
       ->allow_extra_args(false);
   add_number(incentives, "--seed", arguments.seed, "Use this seed instead of the config's");
   add_number(incentives, "--threads", arguments.threads, "Number of threads (0: one per core)");
-  incentives.add_flag("--json", arguments.json, "Print summary.json to standard output");
+  add_number(incentives, "--seeds", arguments.seeds,
+             "Most seeds for a deviation: 64, 256 or 1024 (default: the config's /game/pairs)");
   add_study(incentives, arguments.study, "<config>-incentives");
 }
 

@@ -44,11 +44,12 @@ int scale_command(const ScaleArguments& arguments) {
 
   const report::ScaleJobResult done = terminal.run(job);
   if (!arguments.study.quiet) {
-    if (arguments.verbose) std::fputs(report::details_text(done.report).c_str(), stdout);
+    if (arguments.verbose) std::fputs(report::details_text(done.report).c_str(), stream_of_results(arguments.study));
     std::fflush(stdout);
     advise_profile(config);
     print_files_of_study(done.directory, "scale.csv");
   }
+  print_study_json(arguments.study, done);
   return end_study(done, resume_text(arguments, done.directory));
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/command_parts.hpp"
+#include "stakemine/core/error.hpp"
 #include "stakemine/profile_command.hpp"
 #include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/manifest.hpp"
@@ -8,6 +9,7 @@
 
 #include "core/shell_command.hpp"
 #include "report/answer/findings_of.hpp"
+#include "report/answer/goal.hpp"
 #include "report/store/program_name.hpp"
 #include "report/text/result_text.hpp"
 
@@ -18,6 +20,10 @@ namespace stakemine::tools {
 int sweep_command(const SweepArguments& arguments) {
   std::vector<config::Override> overrides = parse_overrides(arguments.sets);
   if (arguments.target) overrides.push_back({{"target"}, *arguments.target});
+  if (arguments.seeds) overrides.push_back({{"repetitions"}, *arguments.seeds});
+  if (arguments.in_runs) overrides.push_back({{"in_runs"}, report::read_share_of_runs(*arguments.in_runs, "--in-runs")});
+  if (arguments.study.json && !arguments.study.part.empty())
+    throw UserError("--json and --part: a part has no result of its own; expected one of the two");
   report::SweepOptions how;
   how.threads = arguments.threads.value_or(0);
   if (!arguments.study.part.empty()) how.part = study::Part::parse(arguments.study.part);
@@ -33,11 +39,12 @@ int sweep_command(const SweepArguments& arguments) {
     return end_study(done, "Interrupted. The finished runs are saved; to continue, repeat the command\n");
   }
   if (!arguments.study.quiet) {
-    print_result(report::result_text(report::findings_of(*done.report),
-                                     arguments.verbose ? report::Verbosity::verbose : report::Verbosity::brief));
+    const auto verbosity = arguments.verbose ? report::Verbosity::verbose : report::Verbosity::brief;
+    print_result(report::result_text(report::findings_of(*done.report), verbosity), stream_of_results(arguments.study));
     advise_profile(arguments.sweep, arguments.sets);
     print_files_of_study(done.directory, "sweep.csv");
   }
+  print_study_json(arguments.study, done);
   return end_study(done);
 }
 

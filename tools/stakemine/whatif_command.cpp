@@ -5,6 +5,8 @@
 
 #include "experiment/config/old_formats.hpp"
 #include "input/json/json.hpp"
+#include "report/results/study_json.hpp"
+#include "report/text/table.hpp"
 
 namespace stakemine::tools {
 
@@ -17,12 +19,18 @@ int whatif_command(const WhatIfArguments& arguments) {
   question.config = experiment::parse_config_file(arguments.config);
   for (const config::Override& change : parse_overrides(arguments.sets))
     config::apply_override(question.config, change);
-  StudyTerminal terminal{{.out = arguments.out, .command_line = arguments.command_line}, stderr};
+  // Standard output has the path of the page, or else JSON, so the words always go to standard error.
+  StudyTerminal terminal{{.out = arguments.out, .command_line = arguments.command_line, .json = true}};
   report::WhatIfJob job{std::move(question), terminal.options()};
   std::fputs(job.plan().c_str(), stderr);
 
   const report::StudyJobResult done = terminal.run(job);
-  if (done.is_complete) print_page(job.page());
+  if (done.is_complete && arguments.json) {
+    print_json([&](std::ostream& out) { report::write_runs_json(out, done.files.at("whatif.csv")); });
+    std::fputs(report::path_line("report", job.page().string()).c_str(), stderr);
+  } else if (done.is_complete) {
+    print_page(job.page());
+  }
   return end_study(done, "Interrupted: nothing was written. The same command starts again.\n");
 }
 

@@ -63,7 +63,8 @@ struct Judgement {
 /// The share of the assigned shards without an accepted update.
 [[nodiscard]] double lost_share(const Summary& summary);
 
-/// A run may lose this share of its shards and still be compared with others by its time.
+/// These two shares of the work are the limits of judge_loss(), which is the only rule for lost work.
+inline constexpr double kNegligibleLoss = 0.01;
 inline constexpr double kToleratedLoss = 0.1;
 
 /// What the lost shards of a run mean for the figures that gain from them (gains_from_loss()).
@@ -76,6 +77,13 @@ enum class Loss : std::uint8_t {
 /// Decides for all studies and pages whether a run lost too much. \param share its lost_share(). \param conditions the
 /// user's own. If some are upper limits of "lost_share", these take the place of kToleratedLoss.
 [[nodiscard]] Loss judge_loss(double share, std::span<const config::Condition> conditions = {});
+/// The same rule for a difference between two runs or designs. \param share of the work.
+[[nodiscard]] inline bool is_negligible_loss(double share) {
+  return judge_loss(share) == Loss::negligible;
+}
+[[nodiscard]] inline bool is_excessive_loss(double share) {
+  return judge_loss(share) == Loss::excessive;
+}
 /// Whether a run can improve this figure by losing shards: a time, a number of bytes or messages, or a cost.
 /// \param path in summary.json, or a column of rounds.csv.
 [[nodiscard]] bool gains_from_loss(std::string_view path);

@@ -27,10 +27,10 @@ class Metrics {
 
   /// Returns one value per metric, or nullopt if the run does not have it. Takes about 10 µs.
   [[nodiscard]] std::vector<std::optional<double>> measure(const experiment::RunResult& result) const;
-  /// The values for the journal: those of measure(), followed by the judgement of the run (RecordLayout::Kind::sweep).
-  [[nodiscard]] std::vector<std::optional<double>> record(const experiment::RunResult& result) const;
-  /// Appends the useful work of the run, by which studies tell whether runs can be compared.
-  void append_work(const experiment::RunResult& result, std::vector<std::optional<double>>& values) const;
+  /// Names these values of measure() for the journal. It adds what a study needs to know about a metric's region or
+  /// about its element of a list.
+  [[nodiscard]] std::vector<experiment::KeyFigure> to_store(const std::vector<std::optional<double>>& values,
+                                                            const experiment::RunResult& result) const;
 
  private:
   std::vector<study::MetricConfig> metrics_;

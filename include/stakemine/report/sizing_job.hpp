@@ -15,11 +15,18 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <stop_token>
 #include <string>
 #include <vector>
 
+namespace stakemine::study {
+struct FieldPlan;
+}
+
 namespace stakemine::report {
+
+struct PlanParts;
 
 struct SizingOptions {
   std::uint32_t threads = 0;  ///< number of runs at the same time; 0: one per core. No result depends on it.
@@ -35,14 +42,17 @@ struct SizingJobResult : StudyJobResult {
   std::map<std::string, double> figures{};
   std::uint64_t runs = 0;
   Answer answer{};
-  std::string table{};  ///< the best designs, for a terminal
-  std::string text{};   ///< the whole result, as the command prints it
+  std::string table{};        ///< the best designs, for a terminal
+  bool assumes_work = false;  ///< the time of a user's own work is neither given nor measured
+  std::string text{};         ///< the whole result, as the command prints it
 };
 
 class SizingJob {
  public:
   /// \throws UserError if the sweep has no goal or a mistake, or if the config refuses all of its cells.
   SizingJob(study::SweepConfig sweep, SizingOptions how, StudyJobOptions options);
+  /// For PlanJob.
+  SizingJob(PlanParts parts, StudyJobOptions options);
 
   /// Searches, and repeats the first seed's run of the answer into the folder `meets` (of the closest design: `fails`).
   /// If `stop` is requested, the finished runs are kept. \throws UserError if the folder cannot be used, RunError if
@@ -51,10 +61,13 @@ class SizingJob {
 
  private:
   void collect_files();
+  [[nodiscard]] study::StudyOptions trial_options() const;
 
   SizingOptions how_;
   StudyJobOptions options_;
   study::Sweep sweep_;
+  std::shared_ptr<const study::FieldPlan> field_;  // null for a sweep file
+  std::string folder_name_;
   Metrics metrics_;
   std::vector<config::NamedFile> files_;
   config::InputFiles inputs_;

@@ -26,6 +26,7 @@ struct StudyResult {
   std::optional<std::uint64_t> baseline;         ///< index of a cell
   /// [cells · measures] or empty: the same as `summaries`, but each rate is total work over total time.
   std::vector<study::MeasureSummary> estimates{};
+  std::vector<study::FigureValues> values{};  ///< [records][measures]
 
   [[nodiscard]] const study::MeasureSummary& summary(std::uint64_t cell, std::size_t measure) const {
     return summaries[cell * measures.size() + measure];

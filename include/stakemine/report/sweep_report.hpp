@@ -33,7 +33,7 @@ struct SweepReport {
   std::vector<study::TrialRecord> check_records{};  ///< as in the journal; also those on slower hardware
 };
 
-/// \param metrics names of the metrics, in the order of the values in the records.
+/// \param metrics the names of the columns of the sweep's metrics.
 [[nodiscard]] SweepReport make_sweep_report(const study::Sweep& sweep, std::vector<std::string> metrics,
                                             std::vector<study::TrialRecord> records);
 

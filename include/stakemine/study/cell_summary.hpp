@@ -26,20 +26,14 @@ struct MeasureSummary {
   std::optional<statistics::Interval> difference_student, difference_bootstrap;
 };
 
-/// Returns [cell_count, measure_count]. \param trials the trials to which the records refer by index. \param baseline a
-/// cell, which gets no differences itself, or nothing. \param seed for the bootstrap, whose draws are keyed by (seed,
-/// cell, measure). Takes about 4 µs per value and interval; cells are processed in parallel, with one thread per core.
+/// Returns [cell_count, measure_count]. A measure without a negative value is taken to be positive. \param trials the
+/// trials to which the records refer by index. \param values [records][measure_count] \param baseline a cell, which gets
+/// no differences itself, or nothing. \param seed for the bootstrap, whose draws are keyed by (seed, cell, measure).
+/// Takes about 4 µs per value and interval; cells are processed in parallel, with one thread per core.
 [[nodiscard]] std::vector<MeasureSummary> summarise_cells(std::span<const Trial> trials,
                                                           std::span<const TrialRecord> records,
+                                                          std::span<const FigureValues> values,
                                                           std::uint64_t cell_count, std::size_t measure_count,
-                                                          std::optional<std::uint64_t> baseline, std::uint64_t seed);
-/// The same for measures of which some can be negative, or have an upper limit. \param ranges [measures] the values
-/// that each can have, to which Student's intervals keep. The function above takes a measure without a negative value
-/// to be positive.
-[[nodiscard]] std::vector<MeasureSummary> summarise_cells(std::span<const Trial> trials,
-                                                          std::span<const TrialRecord> records,
-                                                          std::uint64_t cell_count,
-                                                          std::span<const statistics::Interval> ranges,
                                                           std::optional<std::uint64_t> baseline, std::uint64_t seed);
 
 }  // namespace stakemine::study

@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -27,14 +28,20 @@ struct StoredTrials {
   std::vector<TrialRecord> records;  ///< the latest record of each trial, ascending by trial
   DamagedLines damaged;
   std::uint64_t format = 0;  ///< of the journal (core/versions.hpp); 0 if the first line is damaged
+  /// By trial: the figures that a format before 12 has stored without names. study/old_journals.hpp names them.
+  std::map<std::uint64_t, FigureValues> unnamed_figures{};
+
+  /// Whether its lines can be written again, or others added to them.
+  [[nodiscard]] bool has_current_format() const;
 };
 
 /// The first line is `stakemine-trials <format> <identity> <checksum>`, each other line `<trial> <digest> <wall s> <cpu
-/// s> <memory> <n> <values …> <failure> <checksum>`. Numbers are written exactly, "-" stands for an absent value, and
-/// the checksum is XXH3. Each line is written with one system call; the file is synced to the disk once a second and at
-/// the end. In format 1, the identity is one hash, and the first line has no checksum. Not thread-safe.
-/// From format 8 on, the failure is followed by `<path>=<value>` for each key figure and `<topic>:<text>` for each note,
-/// each after a tab. Since 0.9.0, `@<value> <name>` follows in the same way for each of TrialRecord::figures.
+/// s> <memory> 0 <failure> <entries> <checksum>`. Each entry follows a tab: `<path>=<value>` for a key figure,
+/// `<topic>/<kind>:<text>` for a note, and `@<value> <name>` for each of TrialRecord::figures. Numbers are written
+/// exactly, "-" stands for an absent cost, and the checksum is XXH3. Each line is written with one system call; the file
+/// is synced to the disk once a second and at the end. Not thread-safe.
+/// Formats before 12 have a count and so many figures without names in place of the 0. In format 1, the identity is one
+/// hash, and the first line has no checksum.
 class Journal {
  public:
   /// Creates the file. \param identity the hashes of the study, its input files and the build, as one word

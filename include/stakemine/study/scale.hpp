@@ -50,28 +50,22 @@ struct ScaleOptions {
 /// \throws UserError if a group's lists have fewer values than it now has miners.
 void rescale(experiment::ExperimentConfig& config, std::uint64_t nodes);
 
-/// The measures that `scale` stores for each trial, as indices into its values. Those of the search follow. All
-/// further figures are stored by name (TrialRecord::figures).
-enum class ScaleMeasure : std::size_t {
-  round_time_s,  ///< mean over the rounds
-  work_flop,     ///< per round
-  speed_up,      ///< work per second divided by that of the median miner with its cores; absent without work
-  efficiency,    ///< speed-up per miner
-  shards,        ///< per round
-  participants,  ///< miners with work, mean over the rounds
-  messages,      ///< per round
-  bytes,         ///< per round
-  hub_utilisation_to_nodes,  ///< used share of the hub's bandwidth
-  hub_utilisation_to_hub,    ///< the same in the other direction
-  hub_limit_speed_up,        ///< speed-up if the busier direction of the hub's link were always fully used
-  compute_s,                 ///< computing time of the last miner to respond in a round, mean over the rounds
-  transfer_s,                ///< the same for its messages on its own link
-  hub_s,                     ///< the rest of the round's time: the hub's link, and waiting for it
-  count
-};
-inline constexpr std::size_t kScaleMeasures = static_cast<std::size_t>(ScaleMeasure::count);
-/// Column names of the measures, in the order of the enum.
-[[nodiscard]] const std::array<std::string_view, kScaleMeasures>& scale_measure_names();
+/// The first columns of scale.csv, which each trial stores under these names.
+inline constexpr std::array<std::string_view, 14> kScaleMeasures{
+    "round_time_s",  // mean over the rounds
+    "work_flop",     // per round
+    "speed_up",      // work per second divided by that of the median miner with its cores; absent without work
+    "efficiency",    // speed-up per miner
+    "shards",        // per round
+    "participants",  // miners with work, mean over the rounds
+    "messages",      // per round
+    "bytes",         // per round
+    "hub_utilisation_to_nodes",  // used share of the hub's bandwidth
+    "hub_utilisation_to_hub",    // the same in the other direction
+    "hub_limit_speed_up",        // speed-up if the busier direction of the hub's link were always fully used
+    "compute_s",                 // computing time of the last miner to respond in a round, mean over the rounds
+    "transfer_s",                // the same for its messages on its own link
+    "hub_s"};                    // the rest of the round's time: the hub's link, and waiting for it
 
 /// Has a cell for each size and number of threads, in ascending order of size. These cells are the grid. Behind it is a
 /// cell for each limit of the network, which runs the largest size without that limit. Attackers remain attackers, but
@@ -103,13 +97,10 @@ class ScaleStudy final : public Study {
   [[nodiscard]] std::uint64_t trial_count() const override { return trials_.size(); }
   [[nodiscard]] Trial trial(std::uint64_t index) const override { return trials_[index]; }
   [[nodiscard]] experiment::ExperimentConfig config(std::uint64_t cell) const override;
-  [[nodiscard]] std::vector<std::optional<double>> measure(const Trial& trial,
-                                                           const experiment::ExperimentConfig& config,
-                                                           const experiment::RunResult& result) const override;
-  /// Those of ScaleOptions::figures, for a trial of the grid.
-  [[nodiscard]] std::vector<experiment::KeyFigure> figures(const Trial& trial,
-                                                           const experiment::ExperimentConfig& config,
-                                                           const experiment::RunResult& result) const override;
+  /// Only a trial of the grid has those of ScaleOptions::figures.
+  [[nodiscard]] Figures measure(const Trial& trial,
+                                const experiment::ExperimentConfig& config,
+                                const experiment::RunResult& result) const override;
 
  private:
   experiment::ExperimentConfig base_;

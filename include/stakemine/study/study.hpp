@@ -49,18 +49,28 @@ struct TrialCost {
   std::optional<double> cpu_s, peak_memory_bytes;
 };
 
+/// The numbers that a journal stores of a run, by name. They depend only on config and seed. A name that begins with a
+/// slash is a fact that studies need for themselves, and the others are those of a study's tables.
+using Figures = std::vector<experiment::KeyFigure>;
+/// The values of some figures in one run, such as a row of a table.
+using FigureValues = std::vector<std::optional<double>>;
+
+/// Appends a figure, unless it is absent.
+void store_figure(Figures& figures, std::string name, std::optional<double> value);
+
 /// The stored result of a trial.
 struct TrialRecord {
   std::uint64_t trial = 0;
   std::string failure;  ///< one line that says why there is no result; empty if there is one
   std::string digest;
-  std::vector<std::optional<double>> values;  ///< results of Study::measure(); they depend only on config and seed
   TrialCost cost;
+  Figures figures{};  ///< those of Study::measure(), and those that all studies store
   // Journals of releases before 0.8.0 have neither of these two.
   std::vector<experiment::KeyFigure> key_figures{};
   std::vector<experiment::RunNote> notes{};  ///< the run's warnings, and RunResult::inputs
-  /// Further values by name: those of Study::figures(), and facts about the run. Stored since 0.9.0.
-  std::vector<experiment::KeyFigure> figures{};
+
+  /// Absent if `figures` has none of this name.
+  [[nodiscard]] std::optional<double> figure(std::string_view name) const;
 };
 
 /// Defines the trials of a study, and the values that are stored for each. Const functions may be called from several
@@ -80,18 +90,12 @@ class Study {
   [[nodiscard]] virtual std::vector<NamedHash> identity() const { return {}; }
   /// Rounds that measure() needs, ascending. Without this list, the result of a long run lacks some rounds.
   [[nodiscard]] virtual std::vector<Round> wanted_rounds() const { return {}; }
-  /// The values to store for a finished run, the same number for every trial. \throws RunError if writing a file fails.
-  [[nodiscard]] virtual std::vector<std::optional<double>> measure(const Trial& trial,
-                                                                   const experiment::ExperimentConfig& config,
-                                                                   const experiment::RunResult& result) const = 0;
+  /// The figures to store for a finished run. \throws RunError if writing a file fails.
+  [[nodiscard]] virtual Figures measure(const Trial& trial,
+                                        const experiment::ExperimentConfig& config,
+                                        const experiment::RunResult& result) const = 0;
   /// Whether a cell is invalid, and the study goes on without it. Its trials then fail with the config's error.
   [[nodiscard]] virtual bool skips(std::uint64_t /*cell*/) const { return false; }
-  /// Further values to store for a finished run. They have names, so trials may differ in which of them they have.
-  [[nodiscard]] virtual std::vector<experiment::KeyFigure> figures(const Trial& /*trial*/,
-                                                                   const experiment::ExperimentConfig& /*config*/,
-                                                                   const experiment::RunResult& /*result*/) const {
-    return {};
-  }
 };
 
 class Journal;

@@ -19,12 +19,14 @@ class FixedDefaults;
 namespace stakemine::study {
 
 /// Computes the metrics of a finished run. Called from several threads at once.
-using Meter = std::function<std::vector<std::optional<double>>(const Trial&, const experiment::ExperimentConfig&,
-                                                               const experiment::RunResult&)>;
+using Meter = std::function<Figures(const Trial&, const experiment::ExperimentConfig&, const experiment::RunResult&)>;
 
 /// Makes the config of a cell that JSON cannot describe, such as one with Python functions. It is called for each
 /// trial, and from several threads at once. A thread uses only the config that it has asked for last.
 using CellMaker = std::function<experiment::ExperimentConfig(std::uint64_t cell)>;
+
+/// The same for a plan, whose designs need not be cells. It gets the changes of the axes, which may be none.
+using DesignMaker = std::function<experiment::ExperimentConfig(const std::vector<config::Override>& of_axes)>;
 
 /// In the numbering of cells, the last axis changes fastest. Trials are ordered by cell. Without axes there is one
 /// cell. A sweep with a goal (SweepConfig::has_goal()) skips the cells that the config refuses.
@@ -39,8 +41,8 @@ class Sweep final : public Study {
   /// The same for a base config that has been parsed already. `config.base` only names it, for errors and relative
   /// paths.
   Sweep(SweepConfig config, config::Value base);
-  /// The same if `make_cell` makes the configs. The base and the axes then only describe them.
-  Sweep(SweepConfig config, config::Value base, CellMaker make_cell);
+  /// The same if one of these functions makes the configs. The base and the axes then only describe them.
+  Sweep(SweepConfig config, config::Value base, CellMaker make_cell, DesignMaker make_design = {});
 
   [[nodiscard]] const SweepConfig& sweep_config() const { return config_; }
   /// The base config as it was read, without the changes of SweepConfig::set.
@@ -84,9 +86,9 @@ class Sweep final : public Study {
   [[nodiscard]] Trial trial(std::uint64_t index) const override;
   [[nodiscard]] experiment::ExperimentConfig config(std::uint64_t cell) const override;
   [[nodiscard]] std::vector<Round> wanted_rounds() const override;
-  [[nodiscard]] std::vector<std::optional<double>> measure(const Trial& trial,
-                                                           const experiment::ExperimentConfig& config,
-                                                           const experiment::RunResult& result) const override {
+  [[nodiscard]] Figures measure(const Trial& trial,
+                                const experiment::ExperimentConfig& config,
+                                const experiment::RunResult& result) const override {
     return meter_(trial, config, result);
   }
   [[nodiscard]] bool skips(std::uint64_t cell) const override;
@@ -114,6 +116,7 @@ class Sweep final : public Study {
   bool attack_baselines_ = true;
   Meter meter_;
   CellMaker make_cell_;
+  DesignMaker make_design_;
   std::size_t seed_axis_ = 0;
   std::vector<std::uint64_t> first_seeds_;  ///< [points of the axis that changes /seed]; empty if none does
   std::vector<bool> whole_ranges_;

@@ -14,6 +14,7 @@
 #include "stakemine/config/forward.hpp"
 #include "stakemine/config/shipped_configs.hpp"
 #include "stakemine/input/input_file.hpp"
+#include "stakemine/study/plan.hpp"
 
 #include <cstdint>
 #include <filesystem>
@@ -64,8 +65,12 @@ struct SweepConfig {
   std::optional<bool> new_seeds{};  ///< whether a sweep measures its recommendation again; absent: yes
   /// Not part of the document: whether a release before 0.16.0 ran the cells, which then get the defaults of that time.
   bool has_old_defaults = false;
+  /// The share of the runs in which the conditions must hold. Absent: they must hold for the means.
+  std::optional<double> in_runs{};
+  /// Not part of the document: a plan of one field has a single axis, and this end of it is its objective.
+  std::optional<PlanGoal> preferred_end{};
 
-  [[nodiscard]] bool has_goal() const { return least || most; }
+  [[nodiscard]] bool has_goal() const { return least || most || preferred_end; }
   static const config::ObjectDescription& description();
 };
 

@@ -38,7 +38,6 @@ struct FigureTraits {
   Better better = Better::neither;
   FigureKind kind = FigureKind::plain;
   LostWork lost_work = LostWork::unknown;
-  bool sizes_job = false;  ///< only in plans from before 0.12.0: a demand for this figure let the size of the job vary
 
   [[nodiscard]] bool has_steady_state() const { return kind != FigureKind::plain; }
   [[nodiscard]] bool is_flattered() const {

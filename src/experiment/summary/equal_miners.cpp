@@ -32,7 +32,8 @@ std::vector<config::Override> speed_noise(const ExperimentConfig& config) {
   const config::Value noise = config::Value::make_object({{"type", "lognormal"}, {"sigma", 0.05}});
   std::vector<config::Override> changes;
   for (std::size_t group = 0; group < config.miners.size(); ++group)
-    changes.push_back({{"miners", std::to_string(group), "slowdown"}, noise});
+    if (config.miners[group].slowdown.make()->keeps_speed())
+      changes.push_back({{"miners", std::to_string(group), "slowdown"}, noise});
   return changes;
 }
 

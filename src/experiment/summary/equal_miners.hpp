@@ -18,7 +18,7 @@ struct Summary;
 [[nodiscard]] double shared_link_wait(const Summary& summary);
 /// Whether the miners of this run may have waited for each other on a link, in step. Runs and studies both ask this.
 [[nodiscard]] bool shares_a_link(const Summary& summary);
-/// The changes that give the speed of every miner 5 % of noise.
+/// The changes that give 5 % of noise to the speed of every miner that has no `slowdown`.
 [[nodiscard]] std::vector<config::Override> speed_noise(const ExperimentConfig& config);
 
 /// An answer that this noise moves by more than this share gets a warning.

@@ -50,7 +50,7 @@ double lost_share(const Summary& summary) {
 }
 
 Loss judge_loss(double share, std::span<const config::Condition> conditions) {
-  constexpr double kNegligible = 0.01, kRoundingError = 1e-12;  // A mean of equal shares may exceed them.
+  constexpr double kRoundingError = 1e-12;  // A mean of equal shares may exceed a limit by so much.
   bool has_own_limit = false;
   for (const config::Condition& condition : conditions) {
     if (condition.figure != "lost_share" || !config::is_upper_limit(condition)) continue;
@@ -58,7 +58,7 @@ Loss judge_loss(double share, std::span<const config::Condition> conditions) {
     has_own_limit = true;
   }
   if (!has_own_limit && share > kToleratedLoss + kRoundingError) return Loss::excessive;
-  return share > kNegligible + kRoundingError ? Loss::tolerated : Loss::negligible;
+  return share > kNegligibleLoss + kRoundingError ? Loss::tolerated : Loss::negligible;
 }
 
 bool gains_from_loss(std::string_view path) {

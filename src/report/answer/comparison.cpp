@@ -139,7 +139,7 @@ std::vector<bool> groups_with_less_work(const std::vector<StoredRun>& runs, cons
     for (const SeedGroup& group : groups)
       if (std::ranges::all_of(group, is_usable)) most = std::max(most, work(group));
     for (std::size_t i = 0; i < groups.size(); ++i)
-      does_less[i] = does_less[i] || study::shortfall_of(work(groups[i]), most) > study::kToleratedShortfall;
+      does_less[i] = does_less[i] || experiment::is_excessive_loss(study::shortfall_of(work(groups[i]), most));
   }
   return does_less;
 }

@@ -166,7 +166,7 @@ Clause reason_without_gain(const ScaleReport& report, const DecisionLine& line) 
   const Clause purpose = std::ranges::any_of(design.set, adds_retries) ? "retries protect against your faults" : "";
   const Clause reason = join_clauses({purpose, work_saved_at_other_size(report, line)}, ": ");
   // Runs that have missed a fault cannot show what the changes save when it strikes.
-  if (reason.empty() && !is_slower && line.ruling == study::Ruling::rare_fault) return {};
+  if (reason.empty() && !is_slower && line.doubts.ruling == study::Ruling::rare_fault) return {};
   return say("{}{}{}.", fact, reason.empty() ? "" : ", but ", reason);
 }
 

@@ -35,21 +35,27 @@ Clause untested_outages(const ScaleReport& report, const DecisionLine& line) {
       format_duration(line.run_s), format_duration(*line.untested_horizon_s));
 }
 
-Clause doubt_about_line(const ScaleReport& report, const DecisionLine& line) {
+Clause doubt_about_seeds(const ScaleReport& report, const DecisionLine& line) {
   const DecidedDesign& design = line.design;
-  if (design.is_confirmed) return {};
-  if (line.ruling == study::Ruling::no_margin)
-    return "Not confirmed: its time limits lose work on slightly slower machines.";
-  if (design.seeds == 1) return "Not confirmed: it rests on one seed.";
+  const study::Ruling ruling = line.doubts.ruling;
+  if (ruling == study::Ruling::confirmed) return {};
+  if (ruling == study::Ruling::no_margin) return "its time limits lose work on slightly slower machines";
+  if (design.seeds == 1) return "it rests on one seed";
   if (report.target && line.reached < design.seeds)
-    return fmt::format("Not confirmed: only {} of {} seeds reach the target; the time includes the other runs.",
-                       line.reached, design.seeds);
-  if (line.ruling == study::Ruling::transient) return "Not confirmed: the time differs in longer runs.";
-  if (line.ruling == study::Ruling::rare_fault)
-    return fmt::format("Not confirmed: a fault that strikes by chance is too rare for {} seeds.", design.seeds);
+    return fmt::format("only {} of {} seeds reach the target; the time includes the other runs", line.reached,
+                       design.seeds);
+  if (ruling == study::Ruling::rare_fault)
+    return fmt::format("a fault that strikes by chance is too rare for {} seeds", design.seeds);
   if (line.lacks_seeds)
-    return fmt::format("Not confirmed: the time varies by seed, and `--budget` allows only {} seeds.", design.seeds);
-  return "Not confirmed: the time varies much by seed.";
+    return fmt::format("the time varies by seed, and `--budget` allows only {} seeds", design.seeds);
+  return "the time varies much by seed";
+}
+
+Clause doubt_about_line(const ScaleReport& report, const DecisionLine& line) {
+  Clause later;
+  if (line.doubts.is_transient) later = line.long_run_s ? "the time differs in longer runs" : "a longer run has failed";
+  const Clause doubts = join_clauses({later, doubt_about_seeds(report, line)}, "; ");
+  return doubts.empty() ? doubts : say("Not confirmed: {}.", doubts);
 }
 
 Clause loss_of_line(const DecisionLine& line) {
@@ -83,6 +89,9 @@ std::vector<Clause> facts_of_line(const ScaleReport& report, const DecisionLine&
   notes.push_back(idle_miners_of(line));
   if (line.pay_moved.after > std::max(kMuchPay, line.pay_moved.before + study::kLeastDifference))
     notes.push_back(say("{} of the pay does not follow stake.", format_percent(line.pay_moved.after)));
+  if (line.noisy_s)
+    notes.push_back(say("Its equal miners stay in step; with 5 % of noise in their speed, it takes {}.",
+                        decided_time(report, *line.noisy_s)));
   if (line.may_lack_margin)
     notes.emplace_back("Its time limits may be too short, because lost packets make real rounds longer.");
   notes.push_back(missed_fault_of(report, line));

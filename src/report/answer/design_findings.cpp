@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The result of a sweep file with a goal: its best designs, the check of the chosen one, and what each condition
-/// costs.
+/// The result of a sweep file with a goal: its best designs, and what each condition costs.
 #include "stakemine/core/error.hpp"
 
 #include "report/answer/choice.hpp"
+#include "report/answer/design_doubts.hpp"
 #include "report/answer/designs.hpp"
-#include "report/answer/long_run_words.hpp"
 #include "report/answer/sweep_ranking.hpp"
 #include "report/answer/verdicts.hpp"
 #include "report/text/judgement_words.hpp"
@@ -18,16 +17,6 @@
 
 namespace stakemine::report {
 namespace {
-
-Clause rule_of_measure(const study::WorkMeasure& measure) {
-  if (measure.basis == study::WorkMeasure::Basis::ratings)
-    return fmt::format(
-        "at least {:g} % of the most ratings in time that were seen, unless a condition limits "
-        "`consensus/missed_ratings`",
-        100 * (1 - study::kToleratedShortfall));
-  if (measure.region.empty()) return work_rule();
-  return say("the same within `{}`, unless a condition limits its `lost_share`", measure.region);
-}
 
 // Whether the field describes what strikes a network: faults, chance, or dishonest miners.
 bool is_adversity(const std::vector<std::string>& path, const experiment::ExperimentConfig& config) {
@@ -51,10 +40,11 @@ class DesignFindings {
     findings_.add(table_of(shown));
     if (has_ended_ && study_->is_met()) findings_.add(table_of_limits());
     findings_.add("choice", FindingRank::answer, verdict());
-    if (study_->is_met()) add_check();
+    if (study_->is_met()) add_check_of_design(findings_, *study_);
     add_facts();
     add_notes(findings_, rows_of(study_->is_plan ? shown : ranked_).rows());
-    add_warnings();
+    if (study_->is_met()) warn_of_adversities();
+    add_warnings_of_design(findings_, *study_);
     ranked_.resize(std::min(ranked_.size(), kMaxDetailed));
     if (ranked_.size() > shown.size()) findings_.add(table_of(ranked_), FindingRank::detail);
     return std::move(findings_);
@@ -66,7 +56,7 @@ class DesignFindings {
   void basis(std::string_view topic, Clause clause) { findings_.add(topic, FindingRank::basis, std::move(clause)); }
   [[nodiscard]] const study::Design& chosen() const { return study_->chosen_design(); }
   [[nodiscard]] bool is_rival(const study::Design& design) const {
-    return &design != &chosen() && study_->verdict_on(design) == "meets";
+    return study_->chosen && study_->verdict_on(design) == "meets";
   }
 
   // The best designs that meet the goal, the better ones that miss it least, and one without a result.
@@ -182,12 +172,13 @@ class DesignFindings {
 
   [[nodiscard]] Clause verdict() const {
     const char* const so_far = has_ended_ ? "" : " so far";
+    if (study_->stored_answer) return verdict_without_answer(*study_, "design");
     if (!study_->chosen) return say("No design has a result{}.", so_far);
     if (!study_->is_met())
-      return say("No design that was tried{} meets all conditions. Closest: `{}`, which {}.{}", so_far,
-                 study_->name_of(chosen()), study_->fault_of(chosen()), unlucky_designs());
+      return say("No design that was tried{} meets all conditions{}. Closest: `{}`, which {}.{}", so_far,
+                 in_runs_words(*goal_), study_->name_of(chosen()), study_->fault_of(chosen()), unlucky_designs());
     const auto& checks = study_->result.checks;
-    const bool is_safer = checks.size() > 1 && checks.back().ruling == study::Ruling::confirmed;
+    const bool is_safer = checks.size() > 1 && checks.back().doubts.is_confirmed();
     Designs meeting{&chosen()};
     std::map<RankPlace, std::vector<std::string>> names;
     for (const study::Design* design : ranked_)
@@ -195,43 +186,10 @@ class DesignFindings {
     const char* const within = is_safer ? " safely within the conditions" : " within the conditions";
     return say(
         "{} {}{}{}: `{}`{}, {}{}{}", goal_->direction == study::PlanGoal::least ? "Lowest" : "Highest",
-        head_of_figure(goal_->objective.path), goal_->requirements.empty() ? "" : within, so_far,
-        study_->name_of(chosen()), as_in_config(*study_->sweep, chosen().changes),
+        head_of_figure(goal_->objective.path), goal_->requirements.empty() ? "" : within + in_runs_words(*goal_),
+        so_far, study_->name_of(chosen()), as_in_config(*study_->sweep, chosen().changes),
         mean(chosen(), goal_->objective.metric), rows_of(meeting).harms_of_first(asked_),
         close_rivals(names[RankPlace::tie], names[RankPlace::undecided], chosen().estimate(goal_->objective.metric)));
-  }
-
-  [[nodiscard]] Clause text_of(const study::DesignCheck& check) const {
-    using enum study::Ruling;
-    std::vector<Clause> reasons;
-    if (check.ruling == refuted) reasons = {"it " + study_->fault_of(check.design)};
-    if (check.ruling == no_margin) reasons = {"it " + study_->fault_of(check.slower, &check.long_limits)};
-    // The search has chosen its luckiest design, so the new seeds give the fairer figure.
-    if (check.ruling == confirmed)
-      reasons = {say("{} {}", head_of_figure(goal_->objective.path), mean(check.design, goal_->objective.metric).text)};
-    const study::Sample sample = study::sample_of(*goal_, check.design);
-    for (std::size_t i = 0; check.ruling == by_chance && i < goal_->requirements.size(); ++i)
-      if (sample.constraints[i].ruling() == by_chance)
-        reasons.push_back(say("`{}` may hold only by chance", goal_->requirements[i].text));
-    const std::string slower_miss = check.slower.runs.empty() ? "" : study_->fault_of(check.slower);
-    return ruling_text(check.ruling, check.design.runs.size(),
-                       check.slower.runs.empty() ? study::Hardware::as_described : study::Hardware::slower,
-                       join_clauses(reasons, "; "), slower_miss.empty() ? "" : "it " + slower_miss);
-  }
-
-  void add_check() {
-    const study::DesignCheck none, *const of_chosen = study_->result.check_of(study_->result.chosen);
-    const study::DesignCheck& check = of_chosen != nullptr ? *of_chosen : none;
-    add_ruling(findings_, check.ruling, text_of(check));
-    if (std::ranges::any_of(chosen().changes, study::sets_time_limit)) {
-      if (check.slower.runs.empty())
-        basis("margin", say("Its time limit was not tested {}.", study::kOnSlowerHardware));
-      if (check.ruling == study::Ruling::no_margin) basis("margin", "Allow longer time limits.");
-    }
-    for (const study::DesignCheck& other : study_->result.checks)
-      if (&other != of_chosen)
-        findings_.add("check", FindingRank::detail, say("`{}`. {}", study_->name_of(other.design), text_of(other)),
-                      "rejected");
   }
 
   void add_facts() {
@@ -244,10 +202,7 @@ class DesignFindings {
           "machines", kRow,
           say("{}{} for {}", plural(study_->servers, "server"),
               aggregators > 0 ? " and " + plural(aggregators, "aggregator") : "", plural(study_->miners, "miner")));
-    for (const study::Requirement& requirement : goal_->requirements) {
-      if (requirement.is_implied && !requirement.work) findings_.add("implied", kRow, kStopRule);
-      if (requirement.work) findings_.add("loss", kRow, rule_of_measure(*requirement.work), "implied");
-    }
+    add_implied_conditions(findings_, *study_);
     std::vector<std::string> ends;
     for (const std::size_t axis : study_->result.axes_at_end) ends.push_back(study_->sweep->axes()[axis].name);
     findings_.add("range", kRow, listed_words(ends), "at an end of its range");
@@ -273,28 +228,11 @@ class DesignFindings {
   } catch (const UserError&) {  // A file of the config may be gone.
   }
 
-  void add_warnings() {
-    if (!has_ended_)
-      findings_.add_warning("unfinished_study",
-                            say("the study has not ended; it has {}", plural(study_->run_count(), "run")));
-    if (!study_->is_met()) return;
-    findings_.add_warning("caveat", study_->caveat);
-    warn_of_adversities();
-    if (const auto rounds = study_->metric_of("rounds");
-        rounds && chosen().mean(*rounds) < static_cast<double>(study_->due_rounds))
-      findings_.add_warning("early_end", say(kEarlyEndWarning, std::to_string(study_->due_rounds)));
-    const study::DesignCheck* const check = study_->result.check_of(study_->result.chosen);
-    const auto longer = check != nullptr ? check->long_run : nullptr;
-    if (add_long_runs(findings_, {{"", longer}}, kRoundsInFile) || study::has_tested_warm_up(longer)) return;
-    if (std::ranges::all_of(chosen().runs, &study::RunView::is_decided_by_start))
-      findings_.add_warning("warm_up", kStartWarning);
-  }
-
   const DesignStudy* study_;
   const study::Goal* goal_;
   Designs ranked_ = study_->ranked();
   std::vector<std::string> asked_ = study_->asked_paths();
-  bool has_ended_ = study_->result.outcome != study::PlanOutcome::unfinished;
+  bool has_ended_ = study_->has_ended();
   Findings findings_{fmt::format("{}: {} tried in {}, {}", study_->is_plan ? "plan" : "sweep",
                                  plural(ranked_.size() - study_->skipped_count(), "design"),
                                  plural(study_->run_count(), "run"),
@@ -304,7 +242,7 @@ class DesignFindings {
 }  // namespace
 
 Findings findings_of(const DesignStudy& designs) {
-  return DesignFindings{designs}.find();
+  return designs.field != nullptr ? findings_of_field(designs) : DesignFindings{designs}.find();
 }
 
 }  // namespace stakemine::report

@@ -4,11 +4,13 @@
 #include "stakemine/report/metrics.hpp"
 
 #include "experiment/summary/cost.hpp"
+#include "report/answer/choice.hpp"
 #include "report/answer/goal.hpp"
 #include "report/answer/verdicts.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/wording.hpp"
-#include "study/judge/sweep_check.hpp"
+#include "study/judge/cell_check.hpp"
+#include "study/judge/single_runs.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -19,23 +21,7 @@
 namespace stakemine::report {
 namespace {
 
-// If runs are missing, as in the journals from before 0.10.0, the ruling on the others stands.
-void check_cells_of_goal(const SweepReport& report, study::SearchRuns& runs, DesignStudy& designs) {
-  const auto fill = [&](std::size_t cell, study::Design& design, study::SeedRange seeds, study::Hardware hardware) {
-    const study::RunRequest request = study::check_request(*report.sweep, cell, seeds, hardware);
-    if (!runs.prepare({&request, 1})) return false;
-    for (const auto& [number, trial] : request.runs)
-      design.runs.push_back(designs.goal.layout.view(*runs.find(number), trial.seed));
-    return true;
-  };
-  const auto config = [&](std::size_t cell) { return report.sweep->config(cell); };
-  const std::uint64_t seeds = report.sweep->sweep_config().repetitions;
-  const study::DesignTools tools{
-      .config = config, .fill = fill, .long_runs = study::varies_rounds(report.sweep->axes()) ? nullptr : &runs};
-  (void)study::check_designs(designs.goal, {seeds, seeds}, tools, designs.result);
-}
-
-std::vector<study::Design> designs_of_cells(const SweepReport& report, const study::RecordLayout& layout) {
+std::vector<study::Design> designs_of_cells(const SweepReport& report, const study::StudyMetrics& metrics) {
   const study::Sweep& sweep = *report.sweep;
   std::vector<study::Design> cells;
   for (std::uint64_t cell = 0; cell < sweep.cell_count(); ++cell)
@@ -47,7 +33,7 @@ std::vector<study::Design> designs_of_cells(const SweepReport& report, const stu
     if (!record.failure.empty() && sweep.skips(trial.cell)) {
       design.refusal = sweep.refusal_of(design.changes);
     } else {
-      design.runs.emplace_back(layout.view(record, trial.seed)).row = row;
+      design.runs.emplace_back(metrics.view(record, trial.seed)).row = row;
       design.has_all_seeds = design.runs.size() == sweep.sweep_config().repetitions;
     }
     ++row;
@@ -55,10 +41,32 @@ std::vector<study::Design> designs_of_cells(const SweepReport& report, const stu
   return cells;
 }
 
+// Says why a design has no criteria.
+std::string lack_of_result(const study::Goal& goal, const study::Design& design) {
+  if (!design.refusal.empty()) return "is skipped: " + design.refusal;
+  if (design.runs.empty()) return "has no run yet";
+  for (const study::RunView& run : design.runs)
+    if (!has_worked(run))
+      return run.failure.empty() ? std::string{outcome_words(run.judgement.outcome)} : "failed: " + run.failure;
+  std::string lacking = goal.objective.name;
+  for (const study::Requirement& requirement : goal.requirements)
+    if (!design.mean(requirement.figure.metric)) lacking = requirement.figure.name;
+  return "has no " + lacking;
+}
+
+// Names a missed requirement. The mean does not show how many runs miss it, and no column shows the missing work.
+std::string missed_requirement(const study::Goal& goal, const study::Design& design, std::size_t index, double figure) {
+  const study::Requirement& requirement = goal.requirements[index];
+  if (requirement.work) return requirement.text + " with " + format_loss(figure);
+  if (!goal.in_runs) return requirement.text;
+  const study::RunShare share = study::runs_that_hold(requirement, design);
+  return fmt::format("{} in {} of {}", requirement.text, format_count(share.misses()), plural(share.runs, "run"));
+}
+
 }  // namespace
 
 std::uint64_t DesignStudy::run_count() const {
-  std::uint64_t count = 0;
+  std::uint64_t count = other_runs.runs.size();
   for (const study::Design& design : result.designs) count += design.runs.size();
   for (const study::DesignCheck& check : result.checks)
     count += check.design.runs.size() + check.slower.runs.size() + check.long_limits.runs.size();
@@ -86,6 +94,7 @@ std::vector<config::Override> DesignStudy::changes_of(const study::Design& desig
 }
 
 std::string DesignStudy::name_of(const study::Design& design) const {
+  if (field != nullptr) return design.labels.front();
   std::string text;
   for (std::size_t i = 0; i < design.labels.size(); ++i)
     text += fmt::format("{}{} = {}", i == 0 ? "" : ", ", sweep->axes()[i].name, design.labels[i]);
@@ -103,33 +112,38 @@ std::vector<const study::Design*> DesignStudy::ranked() const {
 }
 
 std::vector<std::string> DesignStudy::asked_paths() const {
-  std::vector<std::string> paths{goal.objective.path};
+  std::vector<std::string> paths;
+  if (field == nullptr) paths.push_back(goal.objective.path);
   for (const study::Requirement& requirement : goal.requirements)
     if (!requirement.is_implied) paths.push_back(requirement.figure.path);
   return paths;
 }
 
-std::string DesignStudy::fault_of(const study::Design& design, const study::Design* peer) const {
-  if (!design.refusal.empty()) return "is skipped: " + design.refusal;
-  for (const study::RunView& run : design.runs)
-    if (!has_worked(run))
-      return run.failure.empty() ? std::string{outcome_words(run.judgement.outcome)} : "failed: " + run.failure;
+std::string DesignStudy::fault_of(const study::Design& design) const {
   const std::optional<study::Criteria> criteria = study::criteria_of(goal, design);
-  if (!criteria) {
-    if (design.runs.empty()) return "has no run yet";
-    std::string lacking = goal.objective.name;
-    for (const study::Requirement& requirement : goal.requirements)
-      if (!design.mean(requirement.figure.metric)) lacking = requirement.figure.name;
-    return "has no " + lacking;
-  }
+  if (!criteria) return lack_of_result(goal, design);
+  std::vector<std::string> texts;
+  for (const std::size_t missed : study::missed_requirements(goal, *criteria))
+    texts.push_back(missed_requirement(goal, design, missed, (*criteria)[missed + 1]));
+  return texts.empty() ? "" : "misses " + listed_words(texts);
+}
+
+std::string DesignStudy::fault_with_figures(const study::Design& design, const study::Design* peer) const {
+  const std::optional<study::Criteria> criteria = study::criteria_of(goal, design);
+  if (!criteria) return lack_of_result(goal, design);
   std::vector<std::size_t> misses = study::missed_requirements(goal, *criteria);
   if (const auto of_peer = peer != nullptr ? study::criteria_of(goal, *peer) : std::nullopt)
     for (const std::size_t shared : study::missed_requirements(goal, *of_peer))
       if (misses.size() > 1) std::erase(misses, shared);
+
   std::vector<std::string> texts;
-  for (const std::size_t missed : misses)
-    texts.push_back(goal.requirements[missed].text +
-                    (goal.requirements[missed].work ? " with " + format_loss((*criteria)[missed + 1]) : ""));
+  for (const std::size_t missed : misses) {
+    const study::Requirement& requirement = goal.requirements[missed];
+    const double figure = (*criteria)[missed + 1];
+    texts.push_back(missed_requirement(goal, design, missed, figure));
+    if (!requirement.is_implied && !goal.in_runs)
+      texts.back() += " with " + format_beside_limit(requirement.figure.path, figure, requirement.condition.limit);
+  }
   return texts.empty() ? "" : "misses " + listed_words(texts);
 }
 
@@ -138,7 +152,8 @@ std::string_view DesignStudy::verdict_on(const study::Design& design) const {
   const study::Standing standing = study::standing_of(goal, design);
   if (!standing.meets()) return "misses";
   if (!design.has_all_seeds) return "meets, but lacks seeds";
-  if (&design == &chosen_design()) return "chosen";
+  if (!result.chosen) return "meets";
+  if (is_chosen(design)) return "chosen";
   const bool has_failed = result.check_of(static_cast<std::size_t>(&design - result.designs.data())) != nullptr;
   return has_failed || standing < study::standing_of(goal, chosen) ? kTooClose : "meets";
 }
@@ -155,10 +170,22 @@ std::vector<std::size_t> DesignStudy::telling_requirements() const {
   return telling;
 }
 
+std::vector<PlanStep> steps_of_plan(const DesignStudy& designs) {
+  std::vector<PlanStep> steps;
+  for (const study::Design& design : designs.result.designs) steps.push_back({&design, kSearchStep});
+  for (const study::DesignCheck& check : designs.result.checks)
+    steps.insert(steps.end(),
+                 {{&check.design, "check"}, {&check.slower, "slower"}, {&check.long_limits, "slower, long limits"}});
+  steps.push_back({&designs.other_runs, "unknown"});
+  return steps;
+}
+
 void complete_study(DesignStudy& designs) {
   if (!designs.result.chosen) return;
   designs.chosen = study::criteria_of(designs.goal, designs.chosen_design());
-  if (designs.chosen && designs.is_met()) designs.trade_offs = study::trade_offs_of(designs.goal, designs.result);
+  if (!designs.chosen) return;
+  if (designs.field == nullptr && designs.is_met())
+    designs.trade_offs = study::trade_offs_of(designs.goal, designs.result);
   const auto make_config = [&, cell = *designs.result.chosen] {
     return designs.is_plan ? designs.sweep->config_with(designs.chosen_design().changes) : designs.sweep->config(cell);
   };
@@ -166,22 +193,18 @@ void complete_study(DesignStudy& designs) {
   designs.currency = config.prices ? config.prices->currency : "";
   designs.servers = experiment::hub_of_config(config).servers.value_or(1);
   designs.miners = config.miner_count();
-  designs.due_rounds = config.stop_when ? 0 : config.rounds;
   for (const std::string& path : designs.asked_paths())
     if (designs.caveat.empty()) designs.caveat = why_unfit(path, make_config, designs.sweep->axes());
 }
 
 DesignStudy designs_of_sweep(const SweepReport& report, study::SearchRuns* runs) {
   DesignStudy designs{.sweep = report.sweep, .goal = read_goal(*report.sweep), .metrics = report.result.measures};
-  designs.result.designs = designs_of_cells(report, designs.goal.layout);
-  study::find_most_work(designs.goal, designs.result.designs);
-  designs.result.chosen = study::best_design(designs.goal, designs.result.designs);
-  if (study::SearchRuns stored{report.check_records};
-      report.is_complete && study::standing_of(designs.goal, designs.chosen_design()).meets())
-    check_cells_of_goal(report, runs != nullptr ? *runs : stored, designs);
-  complete_study(designs);
+  designs.result.designs = designs_of_cells(report, designs.goal.metrics);
+  study::choose_cell(designs.goal, designs.result);
+  study::SearchRuns stored{report.check_records};
   if (report.is_complete)
-    designs.result.outcome = designs.is_met() ? study::PlanOutcome::found : study::PlanOutcome::out_of_reach;
+    study::check_cells_of_goal(*report.sweep, designs.goal, runs != nullptr ? *runs : stored, designs.result);
+  complete_study(designs);
   return designs;
 }
 

@@ -14,7 +14,6 @@ struct Report;
 
 namespace stakemine::report {
 
-struct PlanReport;
 struct ScaleReport;
 struct StoredRun;
 struct StressReport;
@@ -22,7 +21,6 @@ struct SweepReport;
 
 /// \param real_time ends the row of the rounds. Stored findings depend on config and seed alone, and have none.
 [[nodiscard]] Findings findings_of(const experiment::RunResult& result, const std::string& real_time = {});
-[[nodiscard]] Findings findings_of(const PlanReport& report);
 [[nodiscard]] Findings findings_of(const ScaleReport& report);
 [[nodiscard]] Findings findings_of(const SweepReport& report);
 [[nodiscard]] Findings findings_of(const StressReport& report);

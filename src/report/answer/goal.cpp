@@ -4,12 +4,14 @@
 #include "stakemine/config/changes.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/report/metrics.hpp"
-#include "stakemine/report/plan_report.hpp"
 #include "stakemine/tasks/task.hpp"
 
 #include "core/did_you_mean.hpp"
 #include "core/nearest_name.hpp"
+#include "input/table/csv.hpp"
 #include "network/regions.hpp"
+#include "report/answer/choice.hpp"
+#include "report/store/work_metric_path.hpp"
 
 #include <algorithm>
 #include <array>
@@ -95,7 +97,20 @@ std::string place_of_objective(const study::SweepConfig& sweep) {
 }
 
 std::string place_of_requirement(const study::SweepConfig& sweep, std::size_t index) {
+  if (sweep.preferred_end) return "--require";
   return fmt::format("{}: /require/{}", sweep.file, index);
+}
+
+study::GoalFigure objective_of_sweep(const study::Sweep& whole) {
+  const study::SweepConfig& sweep = whole.sweep_config();
+  const std::string_view flop = study::objective_in_flop(whole);
+  if (!flop.empty()) return goal_figure_of(sweep, flop);
+  study::GoalFigure objective = goal_figure_of(sweep, sweep.least.value_or(sweep.most.value_or("")));
+  if (objective.path == "wall_time_s")
+    throw UserError(place_of_objective(sweep) + ": wall_time_s is no result of the simulation; " +
+                    did_you_mean_any("round_s"));
+  check_summary_number(objective.path, place_of_objective(sweep));
+  return objective;
 }
 
 study::Variation variation_of(const study::Sweep& sweep) {
@@ -108,6 +123,21 @@ study::Variation variation_of(const study::Sweep& sweep) {
     if (variation.paths.size() == 1 && axis.points.size() > 1)
       variation.is_one_number = axis.points.front().number.has_value();
   return variation;
+}
+
+// Returns what follows the number in a condition on a cost; empty for other conditions.
+std::string currency_in(const std::string& condition) {
+  if (!without_first_slash(config::figure_of_condition(condition)).starts_with("cost/")) return {};
+  const std::size_t digit = condition.find_last_of("0123456789");
+  const std::size_t begin = digit == std::string::npos ? digit : condition.find_first_not_of(". ", digit + 1);
+  return begin == std::string::npos ? "" : condition.substr(begin);
+}
+
+void check_currency(const std::string& condition, const ExperimentConfig& config, const std::string& place) {
+  const std::string written = currency_in(condition), configured = config.prices ? config.prices->currency : "";
+  if (!written.empty() && written != configured)
+    throw UserError(fmt::format(R"({}: "{}" is not in the currency of /prices; expected {}a number without a currency)",
+                                place, condition, configured.empty() ? "" : configured + ", or "));
 }
 
 // One cell that can have the figure is enough. Of a large grid, only a sample is asked.
@@ -132,23 +162,57 @@ std::string why_unavailable(const std::string& path, const ExperimentConfig& con
   return tokens.front() == "regions" && tokens.size() > 1 ? why_no_such_region(tokens[1], config) : "";
 }
 
-std::vector<std::string> metric_paths(const study::SweepConfig& sweep) {
-  std::vector<std::string> paths(sweep.metrics.size());
-  std::ranges::transform(sweep.metrics, paths.begin(), figure_path_of);
-  return paths;
+study::StudyMetrics stored_metrics(const study::SweepConfig& sweep) {
+  std::vector<study::StoredMetric> metrics;
+  for (const study::MetricConfig& metric : sweep.metrics)
+    metrics.push_back({.name = study::stored_name(metric), .path = figure_path_of(metric)});
+  return study::StudyMetrics{std::move(metrics)};
 }
 
-study::Goal read_goal(const study::Sweep& whole, study::RecordLayout::Kind kind, study::RecordLayout::TraitsOf traits) {
+config::Condition read_requirement(const std::string& text, const std::string& place) {
+  std::string figure{config::figure_of_condition(text)};
+  if (figure.starts_with('/')) figure.erase(0, 1);
+  if (figure == "wall_time_s")
+    throw UserError(
+        fmt::format("{}: wall_time_s is no result of the simulation; {}", place, did_you_mean_any("virtual_time_s")));
+  if (!figure.empty()) check_summary_number(figure, place);
+  std::optional<config::Condition> condition =
+      config::parse_condition(text.substr(0, text.size() - currency_in(text).size()), dimension_of_figure(figure));
+  if (!condition && figure.starts_with("cost/"))
+    throw UserError(fmt::format(R"({}: "{}" is not legal; expected <= or >=, and a number, such as )"
+                                R"("{} <= 20")",
+                                place, text, figure));
+  if (const std::string_view own_figure = own_figure_in(figure); !condition && !own_figure.empty())
+    throw UserError(fmt::format(R"({}: "{}" is not legal; expected <= or >=, and a number as your figure returns it, )"
+                                R"(without a unit, such as "{} <= 0.5")",
+                                place, text, own_figure));
+  if (figure.empty() || !condition)
+    throw UserError(fmt::format(R"({}: "{}" is not legal; expected a number of summary.json, <= or >=, and a limit in )"
+                                R"(a unit of that number, such as "virtual_time_s <= 20 s")",
+                                place, text));
+  if (figure.ends_with("lost_share") && condition->limit > 1)
+    throw UserError(
+        fmt::format(R"({}: "{}" is not legal; expected a share of at most 1, such as 0.05 or "5 %")", place, text));
+  condition->figure = figure;
+  return *condition;
+}
+
+double read_share_of_runs(const std::string& text, std::string_view place) {
+  double share = 0;
+  if (!config::parse_number(text, share)) share = config::parse_quantity(text, config::Dimension::share).value_or(0);
+  if (!study::kLegalSharesOfRuns.contains(share))
+    throw UserError(fmt::format(
+        R"({}: "{}" is not legal; expected a share above 0 and below 100%, such as 95% or 0.95)", place, text));
+  return share;
+}
+
+study::Goal read_goal(const study::Sweep& whole) {
   const study::SweepConfig& sweep = whole.sweep_config();
-  study::Goal goal{.direction = sweep.least ? study::PlanGoal::least : study::PlanGoal::most,
-                   .layout = {kind, metric_paths(sweep), traits},
-                   .objective = goal_figure_of(sweep, sweep.least.value_or(sweep.most.value_or("")))};
-  if (const std::string_view flop = study::objective_in_flop(whole); !flop.empty())
-    goal.objective = goal_figure_of(sweep, flop);
-  if (goal.objective.path == "wall_time_s")
-    throw UserError(place_of_objective(sweep) + ": wall_time_s is no result of the simulation; " +
-                    did_you_mean_any("round_s"));
-  check_summary_number(goal.objective.path, place_of_objective(sweep));
+  const study::PlanGoal direction = sweep.least ? study::PlanGoal::least : study::PlanGoal::most;
+  study::Goal goal{.direction = sweep.preferred_end.value_or(direction), .metrics = stored_metrics(sweep)};
+  if (!sweep.preferred_end) goal.objective = objective_of_sweep(whole);
+  // A program may have set the share without the reader of sweep files.
+  if (sweep.in_runs) goal.in_runs = read_share_of_runs(fmt::format("{}", *sweep.in_runs), "in_runs");
   std::vector<config::Condition> conditions;
   for (const std::string& text : sweep.require.value_or(std::vector<std::string>{})) {
     conditions.push_back(read_requirement(text, place_of_requirement(sweep, conditions.size())));
@@ -160,25 +224,11 @@ study::Goal read_goal(const study::Sweep& whole, study::RecordLayout::Kind kind,
   return goal;
 }
 
-std::string currency_in(const std::string& condition) {
-  if (!without_first_slash(config::figure_of_condition(condition)).starts_with("cost/")) return {};
-  const std::size_t digit = condition.find_last_of("0123456789");
-  const std::size_t begin = digit == std::string::npos ? digit : condition.find_first_not_of(". ", digit + 1);
-  return begin == std::string::npos ? "" : condition.substr(begin);
-}
-
-void check_currency(const std::string& condition, const ExperimentConfig& config, const std::string& place) {
-  const std::string written = currency_in(condition), configured = config.prices ? config.prices->currency : "";
-  if (!written.empty() && written != configured)
-    throw UserError(fmt::format(R"({}: "{}" is not in the currency of /prices; expected {}a number without a currency)",
-                                place, condition, configured.empty() ? "" : configured + ", or "));
-}
-
 void check_goal(const study::Sweep& sweep) {
   const study::SweepConfig& definition = sweep.sweep_config();
   if (!definition.has_goal()) return;
   const study::Goal goal = read_goal(sweep);
-  check_available(sweep, goal.objective.path, place_of_objective(definition));
+  if (!definition.preferred_end) check_available(sweep, goal.objective.path, place_of_objective(definition));
   for (std::size_t i = 0; i < goal.requirements.size(); ++i) {
     if (goal.requirements[i].is_implied) continue;
     check_available(sweep, goal.requirements[i].figure.path, place_of_requirement(definition, i));

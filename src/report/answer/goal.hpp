@@ -10,18 +10,16 @@
 
 namespace stakemine::report {
 
-/// The paths by which the table of figures knows the metrics.
-[[nodiscard]] std::vector<std::string> metric_paths(const study::SweepConfig& sweep);
+/// Says under which names the journal of a sweep has its metrics, and by which paths the table of figures knows them.
+[[nodiscard]] study::StudyMetrics stored_metrics(const study::SweepConfig& sweep);
 
 /// Requires a sweep that has a goal. \throws UserError if a figure is unknown or a condition is not legal.
-[[nodiscard]] study::Goal read_goal(const study::Sweep& whole,
-                                    study::RecordLayout::Kind kind = study::RecordLayout::Kind::sweep,
-                                    study::RecordLayout::TraitsOf traits = experiment::traits_of);
-
-/// What follows the number in a condition on a cost; else empty.
-[[nodiscard]] std::string currency_in(const std::string& condition);
-/// \throws UserError if the condition names another currency than the config.
-void check_currency(const std::string& condition, const experiment::ExperimentConfig& config, const std::string& place);
+[[nodiscard]] study::Goal read_goal(const study::Sweep& whole);
+/// Reads a condition on a number of summary.json, such as "virtual_time_s <= 20 s". \param place names the text in
+/// errors. \throws UserError
+[[nodiscard]] config::Condition read_requirement(const std::string& text, const std::string& place);
+/// Reads a share of the runs, such as "95%" or "0.95". \throws UserError
+[[nodiscard]] double read_share_of_runs(const std::string& text, std::string_view place);
 
 /// Does nothing without a goal. \throws UserError as read_goal(), and if no cell has one of the goal's figures.
 void check_goal(const study::Sweep& sweep);

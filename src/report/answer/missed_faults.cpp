@@ -17,7 +17,7 @@ std::string before_fault(const ScaleReport& report, const study::FaultEvent& fau
 void warn_of_missed_faults(const network::FaultsConfig& faults, ScaleReport& report) {
   for (study::TrialRecord& run : report.network.records) {
     if (!run.failure.empty()) continue;
-    if (const auto fault = study::fault_event_after(faults, facts_of_scale_run(report.network, run).time_s))
+    if (const auto fault = study::fault_event_after(faults, facts_of_scale_run(run).time_s))
       experiment::add_warning(run.notes, "missed_fault", "the runs end " + before_fault(report, *fault));
   }
 }

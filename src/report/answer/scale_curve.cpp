@@ -181,7 +181,7 @@ ScaleSizes sizes_with_most_ratings(const ScaleSizes& sizes) {
   double most = 0;
   for (const ScaleSize& size : sizes) most = std::max(most, rated_share_of(size));
   return sizes_where(sizes, [&](const ScaleSize& size) {
-    return study::shortfall_of(rated_share_of(size), most) <= study::kToleratedShortfall;
+    return !experiment::is_excessive_loss(study::shortfall_of(rated_share_of(size), most));
   });
 }
 
@@ -250,7 +250,7 @@ class CurveVerdict {
     };
     const double most = work(std::ranges::max(rated_, {}, work));
     const ScaleSizes whole = sizes_where(rated_, [&](const ScaleSize& size) {
-      return most == 0 || study::shortfall_of(work(size), most) <= study::kToleratedShortfall;
+      return most == 0 || !experiment::is_excessive_loss(study::shortfall_of(work(size), most));
     });
     // A model may need more of the shorter rounds, so they are not called faster.
     const std::string measure = report_.quality.empty() ? "Fastest" : "Shortest round";

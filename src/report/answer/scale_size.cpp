@@ -26,9 +26,12 @@ std::optional<double> ScaleSize::mean(std::string_view measure) const {
 std::vector<study::Observation> ScaleSize::observations(std::string_view measure) const {
   const auto column = static_cast<std::size_t>(std::ranges::find(sizes_->measures, measure) - sizes_->measures.begin());
   std::vector<study::Observation> runs;
-  for (const study::TrialRecord& record : sizes_->records)
-    if (const study::Trial& trial = sizes_->trials[record.trial]; trial.cell == index_ && record.values[column])
-      runs.push_back({*record.values[column], trial.seed, facts_of_scale_run(*sizes_, record)});
+  for (std::size_t row = 0; row < sizes_->records.size(); ++row) {
+    const study::TrialRecord& record = sizes_->records[row];
+    const study::Trial& trial = sizes_->trials[record.trial];
+    const std::optional<double> value = sizes_->values[row][column];
+    if (trial.cell == index_ && value) runs.push_back({*value, trial.seed, facts_of_scale_run(record)});
+  }
   return runs;
 }
 
@@ -87,21 +90,16 @@ std::string label_of_scale_column(const std::string& column) {
 
 study::Estimator estimator_of_scale_column(const std::string& column) {
   study::Estimator estimator = study::estimator_of(path_of_scale_column(column));
-  if (std::ranges::count(study::scale_measure_names(), column) + std::ranges::count(study::kProbeWaitColumns, column) >
-          0 ||
+  if (std::ranges::count(study::kScaleMeasures, column) + std::ranges::count(study::kProbeWaitColumns, column) > 0 ||
       column == "rounds_to_target" || column == "wait_retry_s" || column == "wait_fetch_s" ||
       column == "wait_exchange_s")
     estimator.range.low = 0;
   return estimator;
 }
 
-study::RunFacts facts_of_scale_run(const StudyResult& sizes, const study::TrialRecord& record) {
-  const auto value_of = [&](std::string_view column) {
-    return record.values.at(
-        static_cast<std::size_t>(std::ranges::find(sizes.measures, column) - sizes.measures.begin()));
-  };
+study::RunFacts facts_of_scale_run(const study::TrialRecord& record) {
   study::RunFacts facts = study::facts_of(record);
-  facts.time_s = value_of("virtual_time_s").value_or(value_of(kRoundColumn).value_or(1));
+  facts.time_s = record.figure("virtual_time_s").value_or(record.figure(kRoundColumn).value_or(1));
   return facts;
 }
 

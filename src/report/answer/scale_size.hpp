@@ -56,6 +56,6 @@ inline constexpr std::string_view kOfSummary = "summary/";
 [[nodiscard]] std::string label_of_scale_column(const std::string& column);
 [[nodiscard]] study::Estimator estimator_of_scale_column(const std::string& column);
 /// \param record one of `sizes`.
-[[nodiscard]] study::RunFacts facts_of_scale_run(const StudyResult& sizes, const study::TrialRecord& record);
+[[nodiscard]] study::RunFacts facts_of_scale_run(const study::TrialRecord& record);
 
 }  // namespace stakemine::report

@@ -46,8 +46,9 @@ class SweepFindings {
     if (ranking_ && ranking_->is_averaged) findings.add(table_of_choices(*ranking_));
     findings.add("measure", FindingRank::basis, judged_.replacement());
     findings.add(ranking_ ? "choice" : "range", FindingRank::answer, verdict);
-    const study::SweepLongRuns longer = long_runs_of(report_, judged_, ranking_);
-    if (ranking_ && ranking_->unfit.empty()) add_doubts(*ranking_, longer, findings);
+    const study::RankingCheck check = check_of_sweep(report_, judged_, ranking_);
+    const study::SweepLongRuns& longer = check.longer;
+    if (ranking_ && ranking_->unfit.empty()) add_check(*ranking_, check, findings);
     if (!add_long_runs(findings, longer.cells, kRoundsInFile) && !longer.has_tested_warm_up() && depends_on_start())
       findings.add_warning("warm_up", kStartWarning);
     add_warnings(findings);
@@ -80,9 +81,8 @@ class SweepFindings {
     for (const std::uint64_t row : one.rows) {
       const study::TrialRecord& record = report_.result.records[row];
       const study::Trial& trial = report_.result.trials[record.trial];
-      if (metric >= record.values.size()) continue;
       const JudgedSweep::Trial& judged = judged_.trial(trial.cell, trial.repetition);
-      if (const auto value = metric ? record.values[*metric] : judged.value)
+      if (const auto value = metric ? report_.result.values[row][*metric] : judged.value)
         values.push_back({*value, trial.seed, judged.facts, network_of_cell(sweep_, trial.cell)});
     }
     config::Value where = config::Value::make_object();
@@ -227,23 +227,29 @@ class SweepFindings {
     return join_clauses({range, doubt_about(std::vector{*least, *most})}, "; ") += ".";
   }
 
-  void add_doubts(const Ranking& ranking, const study::SweepLongRuns& longer, Findings& findings) const {
+  // The verdict has already stated a doubt about rare faults.
+  [[nodiscard]] static Clause text_of_check(const Ranking& ranking, const study::RankingCheck& check) {
+    study::Doubts doubts = check.doubts;
+    const bool has_ruling = !ranking.to_confirm().empty() && doubts.ruling != study::Ruling::rare_fault;
+    const bool is_confirmed_on_seeds = doubts.ruling == study::Ruling::confirmed;
+    Clause later;
+    if (doubts.is_transient) later = "Not confirmed: it does not hold in longer runs.";
+    if (check.longer.is_overtaken) later = say("Not confirmed: in longer runs, `{}` is better.", ranking.ranked[1].name);
+    if (!has_ruling || (is_confirmed_on_seeds && doubts.is_transient)) return later;
+    const std::string what = reason_of_check(check, ranking);
+    if (doubts.ruling == study::Ruling::untested && !what.empty()) return say("Not tested on new seeds: {}.", what);
+    doubts.is_transient = false;
+    const Evidence evidence{.seeds = ranking.seeds, .has_slower_runs = check.slower.runs > 0, .what = what};
+    return join_clauses({doubts_text(doubts, evidence), later}, " ");
+  }
+
+  void add_check(const Ranking& ranking, const study::RankingCheck& check, Findings& findings) const {
     if (!ranking.exceptions.empty())
       findings.add("exception", FindingRank::answer,
                    say("Clearly better than `{}` in the same setting: {}.", ranking.best().name,
                        names_or_count(ranking.exceptions, "cell")));
-    if (!longer.winner.empty()) {
-      add_ruling(findings, study::Ruling::transient,
-                 say("Not confirmed: in longer runs, `{}` is better.", longer.winner));
-    } else if (!ranking.to_confirm().empty()) {
-      const auto [on_new_seeds, what] = confirmation_of(report_, judged_, ranking);
-      const study::Ruling evidence = longer.revised(on_new_seeds);
-      // A few more seeds do not remove the doubt that the verdict states.
-      if (evidence == study::Ruling::untested && on_new_seeds == evidence && !what.empty())
-        add_ruling(findings, evidence, say("Not tested on new seeds: {}.", what));
-      else if (evidence != study::Ruling::confirmed || doubt_about(ranking.ranked).empty())
-        add_ruling(findings, evidence, ruling_text(evidence, ranking.seeds, study::Hardware::as_described, what));
-    }
+    add_doubts(findings, check.doubts, text_of_check(ranking, check));
+    if (check.doubts.is_in_step) add_noise_warning(findings, say("`{}` is no longer the best", ranking.best().name));
     if (std::ranges::any_of(ranking.ranked, [](const SweepOption& one) { return one.failures.lossy > 0; }))
       findings.add("loss", FindingRank::basis,
                    "To rank all options, make `useful_rate` or a time to a `target` the first metric.");
@@ -270,9 +276,8 @@ class SweepFindings {
       if (!record.failure.empty() && sweep_.skips(trial.cell)) continue;
       cells[trial.cell].runs.push_back(&record);
       if (!record.notes.empty() || !record.failure.empty()) cells[trial.cell].name = "`" + sweep_.name(trial.cell) + "`";
-      const auto& hashes = judged_.trial(trial.cell, trial.repetition).judgement.subjects;
-      for (std::size_t metric = 0; metric < std::min(hashes.size(), subjects.size()); ++metric)
-        if (hashes[metric]) subjects[metric].insert(*hashes[metric]);
+      for (std::size_t metric = 0; metric < subjects.size(); ++metric)
+        if (const auto hash = record.figure(study::name_of_subject(metrics_[metric]))) subjects[metric].insert(*hash);
     }
     const bool is_timed = judged_.gains_from_loss() || study::traits_of(judged_.figure().path).kind == study::FigureKind::rate || judged_.figure().unit == FigureUnit::seconds;
     add_notes(findings, cells, is_timed ? ResultSubject::time : ResultSubject::other);

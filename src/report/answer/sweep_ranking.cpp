@@ -6,7 +6,6 @@
 #include "report/answer/verdicts.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/wording.hpp"
-#include "study/batch/lack_of_memory.hpp"
 
 #include <algorithm>
 #include <array>
@@ -37,9 +36,7 @@ void describe_best(const SweepReport& report, const JudgedSweep& judged, Ranking
   const study::Sweep& sweep = judged.sweep();
   const SweepOption& best = ranking.best();
   const std::string& path = judged.figure().path;
-  for (const std::size_t axis : ranking.axes)
-    std::ranges::copy(sweep.axes()[axis].points[sweep.points(best.cell)[axis]].changes,
-                      std::back_inserter(ranking.changes));
+  ranking.changes = study::changes_of_option(sweep, ranking, best);
   std::set<std::uint64_t> seeds;
   for (const std::uint64_t row : best.rows) {
     seeds.insert(sweep.trial(report.result.records[row].trial).seed);
@@ -77,11 +74,10 @@ std::string currency_of(const study::Sweep& sweep) {
 }
 
 JudgedSweep::JudgedSweep(const SweepReport& report)
-    : SweepTrials(*report.sweep, {study::RecordLayout::Kind::sweep, metric_paths(report.sweep->sweep_config())},
-                  report.result.records) {}
+    : SweepTrials(*report.sweep, stored_metrics(report.sweep->sweep_config()), report.result.records) {}
 
 std::string JudgedSweep::replacement() const {
-  const std::string& asked = layout().metrics().front().path;
+  const std::string& asked = metrics().all().front().path;
   if (path() == asked) return {};
   if (path() != path_of(experiment::Measure::auc))
     return fmt::format("The shards of these designs hold different work, so they are compared by `{}`.", path());
@@ -122,7 +118,7 @@ std::vector<RowRuns> runs_of(const SweepReport& report, std::span<const SweepOpt
 std::string doubt_about(std::span<const SweepOption> compared) {
   std::vector<std::string> names;
   for (const SweepOption& option : compared)
-    if (option.place != RankPlace::set_aside && option.estimate.may_hide_rare_fault) names.push_back(option.name);
+    if (study::may_owe_place_to_rare_fault(option)) names.push_back(option.name);
   return rare_fault_doubt(names_or_count(names, "option"));
 }
 
@@ -140,29 +136,31 @@ std::optional<Ranking> rank_choices(const SweepReport& report, const JudgedSweep
   return ranking;
 }
 
-std::pair<study::Ruling, std::string> confirmation_of(const SweepReport& report, const JudgedSweep& judged,
-                                                      const Ranking& ranking) {
-  using enum study::RankingCheck::Reason;
-  if (!report.check) return {study::Ruling::untested, ""};
-  if (std::ranges::any_of(report.check->result.records, study::lacks_memory))
-    return {study::Ruling::untested, "these runs lack memory; allow more, and use `--resume`"};
-  const auto [ruling, reason, failures] = check_ranking(judged, ranking, JudgedSweep{*report.check});
-  if (reason == none) return {ruling, ""};
-  const bool is_confirmed = ruling == study::Ruling::confirmed;
-  const std::string rival = "`" + ranking.to_confirm().back()->name + "`", more = "use more seeds (`repetitions`)";
-  if (reason == one_seed) return {ruling, more};
-  if (reason == lead) return {ruling, "its lead over " + rival + (is_confirmed ? "" : "; " + more)};
-  if (reason == rival_failures) return {ruling, rival + " " + failures_text(failures)};
-  if (is_confirmed) return {ruling, "none of its runs failed"};
-  return {ruling,
-          (ruling == study::Ruling::refuted ? "`" + ranking.best().name + "` " : "it ") + failures_text(failures)};
-}
-
-study::SweepLongRuns long_runs_of(const SweepReport& report, const JudgedSweep& judged,
-                                  const std::optional<Ranking>& ranking, study::SearchRuns* runs) {
+study::RankingCheck check_of_sweep(const SweepReport& report, const JudgedSweep& judged,
+                                   const std::optional<Ranking>& ranking, study::SearchRuns* runs,
+                                   std::span<const study::CellEstimate> estimates) {
   if (!report.is_complete) return {};
   study::SearchRuns stored{report.check_records};
-  return repeat_cells(judged, ranking ? &*ranking : nullptr, runs != nullptr ? *runs : stored);
+  study::SearchRuns& source = runs != nullptr ? *runs : stored;
+  if (ranking && ranking->unfit.empty()) return study::check_ranking(judged, *ranking, source, estimates);
+  return {.longer = repeat_cells(judged, ranking ? &*ranking : nullptr, source)};
+}
+
+std::string reason_of_check(const study::RankingCheck& check, const Ranking& ranking) {
+  using enum study::RankingCheck::Reason;
+  const study::Ruling ruling = check.doubts.ruling;
+  if (check.reason == lack_of_memory) return "these runs lack memory; allow more, and use `--resume`";
+  if (ruling == study::Ruling::untested) return "";
+  if (ruling == study::Ruling::no_margin)
+    return fmt::format("`{}` loses {} of its shards", ranking.best().name, format_loss(check.slower.lost_share()));
+  const bool is_confirmed = ruling == study::Ruling::confirmed;
+  const std::string rival = "`" + ranking.to_confirm().back()->name + "`";
+  const std::string more = "use more seeds (`repetitions`)";
+  if (check.reason == one_seed) return more;
+  if (check.reason == lead) return "its lead over " + rival + (is_confirmed ? "" : "; " + more);
+  if (check.reason == rival_failures) return rival + " " + failures_text(check.failures);
+  if (check.failures.failed == 0) return "none of its runs failed";
+  return (ruling == study::Ruling::refuted ? "`" + ranking.best().name + "` " : "it ") + failures_text(check.failures);
 }
 
 std::string shown_label(const study::Sweep& sweep, std::size_t axis, const std::string& label) {

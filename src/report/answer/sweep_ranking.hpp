@@ -7,7 +7,7 @@
 
 #include "report/answer/key_columns.hpp"
 #include "report/store/result_figures.hpp"
-#include "study/judge/sweep_long_runs.hpp"
+#include "study/judge/ranking_check.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -62,14 +62,14 @@ struct Ranking : study::SweepRanking {
 
 /// As study::rank_options(), with the names of the options.
 [[nodiscard]] std::optional<Ranking> rank_choices(const SweepReport& report, const JudgedSweep& judged);
-/// Judges the runs of Ranking::to_confirm() under new seeds, and says what they showed.
-[[nodiscard]] std::pair<study::Ruling, std::string> confirmation_of(const SweepReport& report,
-                                                                    const JudgedSweep& judged, const Ranking& ranking);
-
-/// Reads the longer runs from the report. \param runs if given, it simulates those that are missing.
-[[nodiscard]] study::SweepLongRuns long_runs_of(const SweepReport& report, const JudgedSweep& judged,
-                                                const std::optional<Ranking>& ranking,
-                                                study::SearchRuns* runs = nullptr);
+/// Reads the runs that test the verdict from the report. Without a ranking that is fit, these are only longer runs.
+/// \param runs if given, it simulates those that are missing. \param estimates [cells] or empty.
+[[nodiscard]] study::RankingCheck check_of_sweep(const SweepReport& report, const JudgedSweep& judged,
+                                                 const std::optional<Ranking>& ranking,
+                                                 study::SearchRuns* runs = nullptr,
+                                                 std::span<const study::CellEstimate> estimates = {});
+/// Says what the runs on new seeds have shown.
+[[nodiscard]] std::string reason_of_check(const study::RankingCheck& check, const Ranking& ranking);
 
 [[nodiscard]] std::vector<std::size_t> other_axes(const study::Sweep& sweep, const std::vector<std::size_t>& axes);
 /// A value of an axis in a table: "10,000" for 10000. Seeds and the user's own labels stay as they are.

@@ -5,6 +5,7 @@
 #include "stakemine/report/metrics.hpp"
 
 #include "experiment/config/fixed_defaults.hpp"
+#include "experiment/summary/equal_miners.hpp"
 #include "input/json/json.hpp"
 #include "report/answer/choice.hpp"
 #include "report/store/result_figures.hpp"
@@ -35,6 +36,24 @@ bool varies_use_of_model(std::span<const config::Axis> axes, std::string_view mo
   return std::ranges::any_of(axes, [&](const config::Axis& axis) {
     return std::ranges::any_of(axis.points, uses_model) && !std::ranges::all_of(axis.points, uses_model);
   });
+}
+
+Clause ruling_text(study::Ruling ruling, const Evidence& evidence) {
+  using enum study::Ruling;
+  Clause what = evidence.what;
+  if (ruling == untested) return "Not tested on new seeds, so its figures may be too good.";
+  if (ruling == no_margin) return say("No margin: {}, {}.", study::kOnSlowerHardware, what);
+  if (ruling == by_chance && what.empty()) what = "it may hold only by chance";
+  if (ruling == rare_fault) what = "these seeds are too few to rule out a rare loss";
+  if (ruling == same_draws) what = "all gave the same value; if your rule draws random numbers, they ignore the seed";
+  const char* word = "Not confirmed";
+  if (ruling == confirmed) word = "Confirmed";
+  if (ruling == refuted) word = "Refuted";
+  Clause text = say("{} on {}.", word, join_clauses({plural(evidence.seeds, "new seed"), what}, ": "));
+  if (evidence.seeds == 0) text = say("{}. The config has no random draws, so other seeds give the same answer.", word);
+  if (!evidence.has_slower_runs || ruling < same_draws) return text;
+  const Clause where = join_clauses({study::kOnSlowerHardware, evidence.slower_miss}, ", but then ");
+  return text += say(" The time limit also suffices {}.", where);
 }
 
 }  // namespace
@@ -100,7 +119,7 @@ std::string unlucky_candidates(const std::vector<std::string>& names, std::strin
 std::string work_rule() {
   return fmt::format(
       "at least {:g} % of the most useful work that was seen (to drop this, require `useful_shards >= 0`)",
-      100 * (1 - study::kToleratedShortfall));
+      100 * (1 - experiment::kToleratedLoss));
 }
 
 std::string as_in_config(const study::Sweep& sweep, const std::vector<config::Override>& changes) {
@@ -115,29 +134,22 @@ std::string as_in_config(const study::Sweep& sweep, const std::vector<config::Ov
   }
 }
 
-Clause ruling_text(study::Ruling ruling, std::size_t seeds, study::Hardware hardware, Clause what,
-                   const Clause& slower_miss) {
-  using enum study::Ruling;
-  if (ruling == untested) return "Not tested on new seeds, so its figures may be too good.";
-  if (ruling == no_margin) return say("No margin: {}, {}.", study::kOnSlowerHardware, what);
-  if (ruling == transient) return "Not confirmed: it does not hold in longer runs.";
-  if (ruling == by_chance && what.empty()) what = "it may hold only by chance";
-  if (ruling == rare_fault) what = "these seeds are too few to rule out a rare loss";
-  if (ruling == same_draws) what = "all gave the same value; if your rule draws random numbers, they ignore the seed";
-  const char* word = "Not confirmed";
-  if (ruling == confirmed) word = "Confirmed";
-  if (ruling == refuted) word = "Refuted";
-  Clause text = seeds == 0 ? "The config has no random draws, so other seeds give the same answer."
-                           : say("{} on {}.", word, join_clauses({plural(seeds, "new seed"), what}, ": "));
-  if (hardware == study::Hardware::slower && ruling >= same_draws)
-    text +=
-        say(" The time limit also suffices {}.", join_clauses({study::kOnSlowerHardware, slower_miss}, ", but then "));
-  return text;
+Clause doubts_text(const study::Doubts& doubts, const Evidence& evidence) {
+  const bool has_only_later_doubts = doubts.ruling == study::Ruling::confirmed && !doubts.is_confirmed();
+  Clause text = has_only_later_doubts ? Clause{} : ruling_text(doubts.ruling, evidence);
+  if (doubts.is_transient) return join_clauses({text, "Not confirmed: it does not hold in longer runs."}, " ");
+  return text.empty() ? "Not confirmed: some of its tests have not run." : text;
 }
 
-void add_ruling(Findings& findings, study::Ruling ruling, Clause text) {
-  const bool has_failed = ruling != study::Ruling::confirmed && ruling != study::Ruling::untested;
-  findings.add("check", has_failed ? FindingRank::answer : FindingRank::basis, std::move(text));
+void add_doubts(Findings& findings, const study::Doubts& doubts, Clause text) {
+  const bool is_only_untested = doubts.ruling == study::Ruling::untested && !doubts.is_transient;
+  const bool has_doubt = !doubts.is_confirmed() && !is_only_untested;
+  findings.add("check", has_doubt ? FindingRank::answer : FindingRank::basis, std::move(text));
+}
+
+void add_noise_warning(Findings& findings, const Clause& effect) {
+  findings.add_warning("noise", say("{} With 5 % of noise in their speed, {}. {}", experiment::kEqualMinersInStep,
+                                    effect, experiment::kHowToAddNoise));
 }
 
 std::string sample_of_seeds(std::uint64_t seeds) {

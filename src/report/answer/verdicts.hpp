@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Declares the parts that the results of sweeps and of both kinds of plan share.
+/// Declares the parts that the results of sweeps and plans share.
 #pragma once
 
 #include "stakemine/study/sweep.hpp"
@@ -24,14 +24,7 @@ class SearchRows {
  public:
   RowRuns& add(std::string name, std::span<const study::RunView> runs) {
     rows_.push_back({std::move(name)});
-    for (const auto& run : runs) {
-      study::TrialRecord& record = records_.emplace_back();
-      record.key_figures = run.key_figures;
-      record.notes = run.notes;
-      record.failure = run.failure;
-      record.figures = run.figures;
-      rows_.back().runs.push_back(&record);
-    }
+    for (const study::TrialRecord& run : runs) rows_.back().runs.push_back(&records_.emplace_back(run));
     return rows_.back();
   }
   [[nodiscard]] const std::vector<RowRuns>& rows() const { return rows_; }
@@ -68,13 +61,19 @@ struct MeanColumn {
 [[nodiscard]] std::string unlucky_candidates(const std::vector<std::string>& names, std::string_view option);
 /// " (as in the config)" if these changes leave the base config as it is; else empty.
 [[nodiscard]] std::string as_in_config(const study::Sweep& sweep, const std::vector<config::Override>& changes);
-/// Words the judge's ruling as a sentence. \param seeds 0 if the config needs no new ones. \param hardware slower if a
-/// time limit was tested on it. \param what the miss or the doubt; if empty, the ruling's usual words.
-/// \param slower_miss what the slower hardware misses although the time limit is not the cause.
-[[nodiscard]] Clause ruling_text(study::Ruling ruling, std::size_t seeds, study::Hardware hardware, Clause what,
-                                 const Clause& slower_miss = {});
-/// Adds it below the verdict: as a footnote, or as a part of the answer if the test has not confirmed that.
-void add_ruling(Findings& findings, study::Ruling ruling, Clause text);
+/// The runs on which a ruling rests, and the words for what they show.
+struct Evidence {
+  std::size_t seeds = 0;  ///< 0 if the config needs no new ones
+  bool has_slower_runs = false;
+  Clause what{};         ///< the miss or the doubt; if empty, the ruling's usual words
+  Clause slower_miss{};  ///< what the slower hardware misses although the time limit is not the cause
+};
+/// Words the ruling, and then the doubt about longer runs.
+[[nodiscard]] Clause doubts_text(const study::Doubts& doubts, const Evidence& evidence);
+/// Adds it below the verdict: as a footnote, or as a part of the answer if the tests have found a doubt.
+void add_doubts(Findings& findings, const study::Doubts& doubts, Clause text);
+/// Warns that noise in the miners' speeds changes the answer. \param effect such as "the answer is 18".
+void add_noise_warning(Findings& findings, const Clause& effect);
 
 /// "5 seeds (mean ± 95 % CI)"
 [[nodiscard]] std::string sample_of_seeds(std::uint64_t seeds);

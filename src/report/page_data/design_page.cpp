@@ -42,7 +42,7 @@ void write_design_of_page(PageMembers& members, const DesignStudy& designs, cons
   members.count("seeds", design.runs.size());
   members.text("fault", designs.fault_of(design));
   members.text("verdict", designs.verdict_on(design));
-  if (designs.result.chosen && &design == &designs.chosen_design()) members.flag("chosen", true);
+  if (designs.is_chosen(design)) members.flag("chosen", true);
   if (const std::optional<study::Criteria> criteria = study::criteria_of(designs.goal, design)) {
     members.numbers("figures", *criteria);
     members.counts("missed", study::missed_requirements(designs.goal, *criteria));

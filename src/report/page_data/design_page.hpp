@@ -16,5 +16,8 @@ void write_trade_off(config::JsonWriter& json, const DesignStudy& designs);
 
 /// Writes the page of a plan over a sweep file.
 void render_sizing_page(std::ostream& out, const DesignStudy& designs, const Manifest& manifest);
+/// The page of a plan of one field. \param resolved_config the network with the preferred end of the range.
+void render_field_page(std::ostream& out, const DesignStudy& designs, std::string_view resolved_config,
+                       const Manifest& manifest);
 
 }  // namespace stakemine::report

@@ -3,19 +3,25 @@
 
 #include "stakemine/statistics/statistics.hpp"
 
+#include "input/table/csv.hpp"
+#include "study/runs/run_view.hpp"
+
 #include <algorithm>
 #include <array>
 #include <cmath>
 #include <map>
 
+#include <fmt/core.h>
+
 namespace stakemine::report {
 namespace {
 
-// The journal has the index of a column, so only append to these.
 constexpr std::array<std::string_view, 4> kCurveColumns{"test_accuracy", "test_rmse", "test_loss", "train_loss"};
-// Ends the values of a run with a curve: round, value, …, the number of these pairs, the column, and this.
-constexpr double kCurveMark = -0x1.6375727665p+40;
-constexpr std::size_t kValuesBehindCurve = 3;
+
+// The round follows this.
+std::string beginning_of_curve_points(std::string_view column) {
+  return fmt::format("{}{}/", study::kCurvePoints, column);
+}
 
 std::vector<std::pair<double, double>> points_in(const experiment::RunResult& result, std::string_view column) {
   std::vector<std::pair<double, double>> points;
@@ -31,35 +37,34 @@ bool keeps_curves(const study::Sweep& sweep) {
   return sweep.cell_count() <= kMaxCells && sweep.trial_count() <= kMaxRuns;
 }
 
-void append_curve(const experiment::RunResult& result, std::vector<std::optional<double>>& values) {
+void store_curve(const experiment::RunResult& result, study::Figures& figures) {
   constexpr std::size_t kMaxSteps = 32;
-  for (std::size_t column = 0; column < kCurveColumns.size(); ++column) {
-    const auto points = points_in(result, kCurveColumns.at(column));
+  for (const std::string_view column : kCurveColumns) {
+    const auto points = points_in(result, column);
     if (points.size() < 2) continue;
-    std::size_t step = 1, count = 0;  // With powers of two, runs of different lengths have rounds in common.
+    std::size_t step = 1;  // With powers of two, runs of different lengths have rounds in common.
     while (step * kMaxSteps < points.size()) step *= 2;
     for (std::size_t i = 0; i < points.size(); ++i) {
       if (i % step != 0 && i + 1 != points.size()) continue;
-      values.insert(values.end(), {points[i].first, points[i].second});
-      ++count;
+      const auto [round, value] = points[i];
+      figures.push_back({fmt::format("{}{:.0f}", beginning_of_curve_points(column), round), value});
     }
-    values.insert(values.end(), {static_cast<double>(count), static_cast<double>(column), kCurveMark});
     return;
   }
 }
 
-TrialCurve take_curve(std::vector<std::optional<double>>& values) {
-  if (values.size() < kValuesBehindCurve || values.back() != kCurveMark) return {};
-  const std::size_t end = values.size() - kValuesBehindCurve;
-  const double count = values[end].value_or(-1), column = values[end + 1].value_or(-1);
-  const bool fits = count >= 0 && 2 * count <= static_cast<double>(end) && column >= 0 && column < kCurveColumns.size();
-  if (!fits) return {};
-  const std::size_t begin = end - 2 * static_cast<std::size_t>(count);
-  TrialCurve curve{.column = kCurveColumns.at(static_cast<std::size_t>(column))};
-  for (std::size_t i = begin; i < end; i += 2)
-    if (values[i] && values[i + 1]) curve.points.emplace_back(values[i].value_or(0), values[i + 1].value_or(0));
-  values.resize(begin);
-  return curve;
+TrialCurve curve_of(const study::TrialRecord& record) {
+  for (const std::string_view column : kCurveColumns) {
+    const std::string beginning = beginning_of_curve_points(column);
+    TrialCurve curve{.column = column};
+    for (const auto& [name, value] : record.figures) {
+      double round = 0;
+      if (name.starts_with(beginning) && config::parse_number(name.substr(beginning.size()), round))
+        curve.points.emplace_back(round, value);
+    }
+    if (!curve.points.empty()) return curve;
+  }
+  return {};
 }
 
 CellCurves curves_of_cells(const SweepReport& report) {

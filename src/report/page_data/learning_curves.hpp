@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The learning curves of a sweep's runs. The journal keeps each behind the other values of its run.
+/// The learning curves of a sweep's runs. The journal keeps each point as a figure of its run.
 #pragma once
 
 #include "stakemine/experiment/result.hpp"
@@ -14,10 +14,9 @@ namespace stakemine::report {
 /// Only sweeps that a page can show keep curves, since these make the journal several times as long.
 [[nodiscard]] bool keeps_curves(const study::Sweep& sweep);
 
-/// Appends at most 33 rounds of the run's best measure of learning; nothing if it has fewer than two.
-void append_curve(const experiment::RunResult& result, std::vector<std::optional<double>>& values);
-/// Removes the curve from the end of the values, if they have one.
-[[nodiscard]] TrialCurve take_curve(std::vector<std::optional<double>>& values);
+/// Stores at most 33 rounds of the run's best measure of learning; nothing if it has fewer than two.
+void store_curve(const experiment::RunResult& result, study::Figures& figures);
+[[nodiscard]] TrialCurve curve_of(const study::TrialRecord& record);
 
 struct CurvePoint {
   double round = 0, mean = 0;

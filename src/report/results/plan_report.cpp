@@ -1,162 +1,216 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Writes and reads the files of a plan.
-#include "stakemine/report/plan_report.hpp"
+#include "report/results/plan_report.hpp"
 
+#include "stakemine/config/changes.hpp"
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/document.hpp"
-#include "stakemine/core/error.hpp"
 #include "stakemine/report/metrics.hpp"
 
-#include "core/did_you_mean.hpp"
-#include "report/answer/choice.hpp"
+#include "report/answer/design_doubts.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/goal.hpp"
-#include "report/page_data/page_json.hpp"
+#include "report/page_data/design_page.hpp"
 #include "report/results/conclusions.hpp"
+#include "report/results/field_files.hpp"
+#include "report/results/stored_base.hpp"
 #include "report/store/csv_writer.hpp"
-#include "report/store/json_members.hpp"
-#include "report/store/work_metric_path.hpp"
-#include "study/judge/field_goal.hpp"
-#include "study/old_formats.hpp"
+#include "report/text/judgement_words.hpp"
+#include "study/plan/plan_search.hpp"
 
-#include <functional>
-
-#include <fmt/core.h>
+#include <algorithm>
 
 namespace stakemine::report {
 namespace {
 
-void write_plan_csv(std::ostream& out, const PlanReport& report) {
-  CsvWriter csv{out};
-  const study::RecordLayout layout = study::goal_of_plan(report.plan, report.condition).layout;
-  const std::size_t further = report.plan.further_conditions.size();
-  for (const char* name : {"value", "seed", "figure", "mean", "meets", "failure", "lost_share"}) csv.cell(name);
-  for (std::size_t i = 0; i < further; ++i) csv.cell(fmt::format("figure_{}", i + 2));
-  csv.end_row();
-  // An early run belongs to no attempt, so it has neither a mean nor a verdict.
-  const auto write_row = [&](double value, std::uint64_t repetition, const study::TrialRecord& record,
-                             const study::PlanAttempt* attempt) {
-    const study::RunView run = layout.view(record);
-    csv.cell(value);
-    csv.cell(report.plan.first_seed + repetition);
-    csv.cell(run.values.front());
-    csv.cell(attempt != nullptr ? attempt->mean : std::nullopt);
-    if (attempt != nullptr) {
-      csv.cell(attempt->meets ? 1 : 0);
-    } else {
-      csv.cell("");
-    }
-    csv.cell(run.failure);
-    csv.cell(run.judgement.lost_share);
-    for (std::size_t i = 0; i < further; ++i) csv.cell(run.values[i + 1]);
+using config::Value;
+
+// A design that the config refuses has one row without a seed.
+void write_design_rows(CsvWriter& csv, const DesignStudy& designs, const PlanStep& step) {
+  const study::Design& design = *step.design;
+  const bool is_known = &design != &designs.other_runs;
+  const char* const meets = study::standing_of(designs.goal, design).meets() ? "1" : "0";
+  std::vector<study::RunView> refused(1);
+  refused.front().failure = design.refusal;
+  for (const study::RunView& run : design.refusal.empty() ? design.runs : refused) {
+    for (std::size_t axis = 0; axis < designs.sweep->axes().size(); ++axis)
+      csv.cell(is_known ? design.labels[axis] : "");
+    csv.cell(design.refusal.empty() ? step.name : "skipped");
+    csv.cell(design.refusal.empty() && is_known ? std::to_string(run.seed) : "");
+    for (std::size_t i = 0; i < designs.metrics.size(); ++i)
+      csv.cell(i < run.values.size() ? run.values[i] : std::nullopt);
+    csv.cell(is_known ? meets : "");
+    csv.cell(has_worked(run) || !run.failure.empty() ? std::string_view{run.failure}
+                                                     : outcome_words(run.judgement.outcome));
     csv.end_row();
-  };
-  for (const study::PlanAttempt& attempt : report.result.attempts)
-    for (std::size_t repetition = 0; repetition < attempt.runs.size(); ++repetition)
-      write_row(attempt.number, repetition, attempt.runs[repetition], &attempt);
-  for (const study::EarlyPlanRun& early : report.result.early_runs)
-    write_row(early.number, early.repetition, early.run, nullptr);
+  }
 }
 
-void write_end_of_bracket(config::JsonWriter& json, const char* key, const std::optional<study::PlanAttempt>& attempt) {
-  if (!attempt) return;
-  PageMembers members{json};
-  members.object(key, [&] {
-    members.number("value", attempt->number);
-    json.key("mean");
-    if (attempt->mean) {
-      json.number(*attempt->mean);
-    } else {
-      json.null();
-    }
-    if (!attempt->further_means.empty()) members.column("further_means", attempt->further_means, std::identity{});
-  });
+void write_designs_csv(std::ostream& out, const DesignStudy& designs) {
+  CsvWriter csv{out};
+  std::vector<std::string> others{"step", "seed", "meets", "failure"};
+  others.insert(others.begin() + 2, designs.metrics.begin(), designs.metrics.end());
+  for (const config::Axis& axis : designs.sweep->axes())
+    csv.cell(std::ranges::count(others, axis.name) > 0 ? axis.name + "_axis" : axis.name);
+  for (const std::string& name : others) csv.cell(name);
+  csv.end_row();
+  for (const PlanStep& step : steps_of_plan(designs)) write_design_rows(csv, designs, step);
 }
 
-void write_plan_summary(config::JsonWriter& json, const PlanReport& report) {
-  JsonMembers members{json};
-  json.begin_object();
-  members.text("outcome", study::name_of(report.result.outcome));
-  write_end_of_bracket(json, "meets", report.result.meets);
-  write_end_of_bracket(json, "fails", report.result.fails);
-  write_end_of_bracket(json, "check", report.result.check);
-  write_end_of_bracket(json, "safer", report.result.safer);
-  write_end_of_bracket(json, "slower", report.result.slower);
-  write_end_of_bracket(json, "unconfirmed", report.result.unconfirmed);
-  members.flag("confirmed", report.result.is_confirmed);
-  members.flag("monotonic", report.result.monotonic);
-  members.text("pointer", report.plan.pointer);
-  members.text("require", report.plan.require);
-  if (report.plan.also_require) members.texts("also_require", *report.plan.also_require);
-  members.count("seeds", report.plan.seeds);
-  members.text("answer", findings_of(report).answer().text);
-  json.end_object();
+// Numbers the runs as write_designs_csv() lists them.
+void number_design_rows(study::SearchResult& result) {
+  std::uint64_t row = 0;
+  for (study::Design& design : result.designs) {
+    row += design.refusal.empty() ? 0 : 1;
+    for (study::RunView& run : design.runs) run.row = row++;
+  }
+}
+
+Value figures_as_json(const study::Goal& goal, const study::Design& design) {
+  Value figures = Value::make_object();
+  for (const auto& [name, mean] : goal_figures_of(goal, design)) figures.set(name, mean);
+  return figures;
+}
+
+Value design_as_json(const DesignStudy& designs, const study::Design& design) {
+  Value set = Value::make_object();
+  for (const config::Override& change : designs.changes_of(design)) {
+    // A later change of the same field must also stay behind the changes between the two.
+    const std::string pointer = config::pointer_of(change.path);
+    std::erase_if(set.object(), [&](const config::Entry& entry) { return entry.key == pointer; });
+    set.set(pointer, change.value);
+  }
+  return Value::make_object({{"set", set}, {"figures", figures_as_json(designs.goal, design)}});
+}
+
+Value conditions_as_json(const DesignStudy& designs, const study::Criteria& chosen) {
+  Value::Array conditions;
+  for (std::size_t i = 0; i < designs.goal.requirements.size(); ++i) {
+    const study::Requirement& requirement = designs.goal.requirements[i];
+    Value& entry = conditions.emplace_back(Value::make_object({{"require", requirement.text},
+                                                               {"implied", requirement.is_implied},
+                                                               {"meets", requirement.holds(chosen[i + 1])}}));
+    if (designs.trade_offs.empty()) continue;
+    entry.set("binds", designs.trade_offs[i].binds);
+    if (requirement.is_implied) continue;
+    const auto add = [&](const char* key, std::optional<std::size_t> best, double share) {
+      Value other = best ? design_as_json(designs, designs.result.designs[*best]) : Value::make_object();
+      other.set("limit", designs.goal.loosened(i, share).requirements[i].condition.limit);
+      entry.set(key, std::move(other));
+    };
+    add("looser", designs.trade_offs[i].looser, study::kLimitStep);
+    add("tighter", designs.trade_offs[i].tighter, -study::kLimitStep);
+  }
+  return conditions;
+}
+
+Value check_as_json(const DesignStudy& designs) {
+  const study::DesignCheck& of_chosen = *designs.result.check_of(designs.result.chosen);
+  const study::Design& fresh = of_chosen.design;
+  Value::Array seeds;
+  for (const study::RunView& run : fresh.runs) seeds.emplace_back(run.seed);
+  Value check = Value::make_object({{"seeds", seeds},
+                                    {"meets", study::standing_of(designs.goal, fresh).meets()},
+                                    {"figures", figures_as_json(designs.goal, fresh)}});
+  check.set("confirmed", of_chosen.doubts.is_confirmed());
+  if (!of_chosen.slower.runs.empty()) check.set("slower", figures_as_json(designs.goal, of_chosen.slower));
+  if (&of_chosen == designs.result.checks.data()) return check;
+  check.set("safer", design_as_json(designs, designs.chosen_design()));
+  check.set("rejected", design_as_json(designs, designs.result.designs[designs.result.checks.front().index]));
+  return check;
+}
+
+void add_design_keys(const DesignStudy& designs, Value& summary) {
+  if (designs.chosen) {
+    const Value chosen = design_as_json(designs, designs.chosen_design());
+    for (const config::Entry& entry : chosen.object()) summary.set(entry.key, entry.value);
+    summary.set("machines", Value::make_object({{"total", designs.servers + designs.aggregators()},
+                                                {"servers", designs.servers},
+                                                {"aggregators", designs.aggregators()}}));
+    summary.set("conditions", conditions_as_json(designs, *designs.chosen));
+  }
+  if (!designs.result.checks.empty()) summary.set("check", check_as_json(designs));
+  summary.set("runs", designs.run_count());
+  summary.set("designs", std::uint64_t{designs.result.designs.size()} - designs.skipped_count());
+  summary.set("skipped", designs.skipped_count());
+}
+
+Value runs_as_json(const DesignStudy& designs) {
+  const study::RunShare share = runs_of_answer(designs);
+  Value runs = Value::make_object({{"runs", share.runs}, {"held", share.held}});
+  if (!designs.goal.in_runs) return runs;
+  runs.set("required", *designs.goal.in_runs);
+  const study::DesignCheck* const check = designs.result.check_of(designs.result.chosen);
+  if (check != nullptr && check->doubts.ruling == study::Ruling::confirmed)
+    runs.set("at_least", check->rules.is_stochastic ? share.lower_bound() : 1.0);
+  return runs;
+}
+
+Value summary_of_plan(const DesignStudy& designs, const Findings& findings) {
+  Value summary = Value::make_object({{"outcome", study::name_of(designs.result.outcome)}});
+  if (designs.field != nullptr) {
+    add_field_keys(designs, summary);
+  } else {
+    add_design_keys(designs, summary);
+  }
+  if (designs.is_met()) summary.set("in_runs", runs_as_json(designs));
+  summary.set("seeds", designs.sweep->sweep_config().repetitions);
+  summary.set("answer", findings.answer().text);
+  return summary;
 }
 
 }  // namespace
 
-config::Condition read_requirement(const std::string& text, const std::string& place) {
-  std::string figure{config::figure_of_condition(text)};
-  if (figure.starts_with('/')) figure.erase(0, 1);
-  if (figure == "wall_time_s")
-    throw UserError(
-        fmt::format("{}: wall_time_s is no result of the simulation; {}", place, did_you_mean_any("virtual_time_s")));
-  if (!figure.empty()) check_summary_number(figure, place);
-  std::optional<config::Condition> condition =
-      config::parse_condition(text.substr(0, text.size() - currency_in(text).size()), dimension_of_figure(figure));
-  if (!condition && figure.starts_with("cost/"))
-    throw UserError(fmt::format(R"({}: "{}" is not legal; expected <= or >=, and a number, such as )"
-                                R"("{} <= 20")",
-                                place, text, figure));
-  if (const std::string_view own_figure = own_figure_in(figure); !condition && !own_figure.empty())
-    throw UserError(fmt::format(R"({}: "{}" is not legal; expected <= or >=, and a number as your figure returns it, )"
-                                R"(without a unit, such as "{} <= 0.5")",
-                                place, text, own_figure));
-  if (figure.empty() || !condition)
-    throw UserError(fmt::format(R"({}: "{}" is not legal; expected a number of summary.json, <= or >=, and a limit in )"
-                                R"(a unit of that number, such as "virtual_time_s <= 20 s")",
-                                place, text));
-  if (figure.ends_with("lost_share") && condition->limit > 1)
-    throw UserError(
-        fmt::format(R"({}: "{}" is not legal; expected a share of at most 1, such as 0.05 or "5 %")", place, text));
-  condition->figure = figure;
-  return *condition;
+DesignStudy begin_plan(const study::Sweep& sweep, const study::FieldPlan* field) {
+  return {.sweep = &sweep,
+          .goal = read_goal(sweep),
+          .metrics = Metrics{sweep.sweep_config()}.names(),
+          .is_plan = true,
+          .field = field};
 }
 
-void read_further_requirements(study::PlanConfig& plan, const std::string& place) {
-  constexpr std::size_t kMaxConditions = 32;
-  if (!plan.also_require) return;
-  if (plan.also_require->size() >= kMaxConditions)
-    throw UserError(fmt::format("{}: has too many conditions; expected at most {}", place, kMaxConditions));
-  for (const std::string& text : *plan.also_require) plan.further_conditions.push_back(read_requirement(text, place));
+DesignStudy follow_plan(const study::Sweep& sweep, const study::FieldPlan* field, study::SearchRuns& runs,
+                        std::size_t width) {
+  DesignStudy designs = begin_plan(sweep, field);
+  designs.result = study::search_plan({.goal = designs.goal, .runs = {sweep, runs}, .field = field, .width = width});
+  number_design_rows(designs.result);
+  complete_study(designs);
+  return designs;
 }
 
-void write_plan_files(const StudyDirectory& directory, const PlanReport& report, std::string_view resolved_config,
+std::map<std::string, double> goal_figures_of(const study::Goal& goal, const study::Design& design) {
+  std::map<std::string, double> figures;
+  const auto add = [&](const study::GoalFigure& figure) {
+    if (const std::optional<double> mean = design.mean(figure.metric)) figures[figure.name] = *mean;
+  };
+  if (!goal.objective.path.empty()) add(goal.objective);
+  for (const study::Requirement& requirement : goal.requirements)
+    if (!requirement.is_implied) add(requirement.figure);
+  return figures;
+}
+
+void write_plan_files(const StudyDirectory& directory, const DesignStudy& designs, std::string_view resolved_config,
                       Manifest manifest) {
+  const Findings findings = findings_of(designs);
   const StudyFiles files{directory, manifest};
-  files.write_json("plan.json",
-                   [&](config::JsonWriter& json) { study::PlanConfig::description().write(&report.plan, json); });
-  files.write("config.json", [&](std::ostream& out) { out << resolved_config; });
-  files.write("plan.csv", write_plan_csv, report);
-  files.write_json("summary.json", [&](config::JsonWriter& json) { write_plan_summary(json, report); });
-  files.write(kFindingsName, [&](std::ostream& out) { findings_of(report).write_file(out); });
-  files.conclude([&](std::ostream& out) { render_plan_page(out, report, resolved_config, manifest); });
-}
-
-PlanReport read_plan_report(const std::filesystem::path& folder) {
-  const study::StoredTrials stored = study::Journal::read(folder / kJournalName);  // refuses a newer format
-  const std::string file = (folder / "plan.json").string();
-  PlanReport report;
-  config::Reader reader{file, folder};
-  config::read_document_file(file, {}, study::PlanConfig::description(), &report.plan, reader);
-  reader.throw_if_errors();
-  if (!stored.identity.empty() && stored.identity.front() != study::identity_of(report.plan))
-    throw UserError(fmt::format("{}: differs from the plan of the runs in {}; undo the change", file, kJournalName));
-  report.condition = read_requirement(report.plan.require, file + ": /require");
-  read_further_requirements(report.plan, file + ": /also_require");
-  report.plan.has_old_journal = study::predates_table_of_figures(stored.identity);
-  report.result = study::follow_plan(report.plan, report.condition, stored.records);
-  return report;
+  if (designs.field != nullptr) {
+    files.write_json("plan.json",
+                     [&](config::JsonWriter& json) { study::FieldPlan::description().write(designs.field, json); });
+    files.write("config.json", [&](std::ostream& out) { out << resolved_config; });
+    files.write("plan.csv", write_field_csv, designs);
+  } else {
+    files.write_json("plan.json",
+                     [&](config::JsonWriter& json) { study::write_sweep_config(designs.sweep->sweep_config(), json); });
+    list_stored_base(directory, manifest);
+    files.write("plan.csv", write_designs_csv, designs);
+  }
+  files.write_json("summary.json", [&](config::JsonWriter& json) { json.value(summary_of_plan(designs, findings)); });
+  files.write(kFindingsName, [&](std::ostream& out) { findings.write_file(out); });
+  files.conclude([&](std::ostream& out) {
+    if (designs.field != nullptr) {
+      render_field_page(out, designs, resolved_config, manifest);
+    } else {
+      render_sizing_page(out, designs, manifest);
+    }
+  });
 }
 
 }  // namespace stakemine::report

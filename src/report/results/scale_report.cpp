@@ -75,7 +75,7 @@ std::vector<std::string> quality_columns(const ScaleStudy& study, const std::vec
 // causes of waits.
 std::vector<std::string> columns_of_scale(const ScaleStudy& study, const std::vector<TrialRecord>& records,
                                           const std::vector<std::string>& qualities) {
-  std::vector<std::string> names(study::scale_measure_names().begin(), study::scale_measure_names().end());
+  std::vector<std::string> names(study::kScaleMeasures.begin(), study::kScaleMeasures.end());
   names.insert(names.end(), {"rounds", "virtual_time_s", "time_to_target_s"});
   names.insert(names.end(), qualities.begin(), qualities.end());
   names.insert(names.end(), {"rounds_to_target", "lost_share", "useful_shards", "useful_flop"});
@@ -95,12 +95,12 @@ std::vector<std::string> columns_of_scale(const ScaleStudy& study, const std::ve
   return names;
 }
 
-// Replaces the values of each record by those of the columns.
+// Gives each record its row of the table.
 void fill_columns(const ScaleStudy& study, StudyResult& result) {
   const std::vector<std::string> qualities = quality_columns(study, result.records);
   const std::string of_target = study::target_of(study).value_or(config::Condition{}).figure;
   result.measures = columns_of_scale(study, result.records, qualities);
-  for (TrialRecord& record : result.records) {
+  for (const TrialRecord& record : result.records) {
     const std::optional<study::Probe> run = study::probe_of(record);
     const auto value_of = [&](const std::string& column) {
       if (!run || std::ranges::count(qualities, column) == 0) return study::scale_figure(record, column);
@@ -109,7 +109,7 @@ void fill_columns(const ScaleStudy& study, StudyResult& result) {
     };
     std::vector<std::optional<double>> values(result.measures.size());
     std::ranges::transform(result.measures, values.begin(), value_of);
-    record.values = std::move(values);
+    result.values.push_back(std::move(values));
   }
 }
 
@@ -117,9 +117,9 @@ void summarise_sizes(StudyResult& result, std::uint64_t seed) {
   std::vector<study::Estimator> estimators;
   for (const std::string& column : result.measures) estimators.push_back(estimator_of_scale_column(column));
   std::vector<study::RunFacts> facts;
-  for (const TrialRecord& record : result.records) facts.push_back(facts_of_scale_run(result, record));
-  study::CellSummaries sizes = study::summarise_figures(result.trials, result.records, facts, result.cells.size(),
-                                                        estimators, std::nullopt, seed);
+  for (const TrialRecord& record : result.records) facts.push_back(facts_of_scale_run(record));
+  study::CellSummaries sizes = study::summarise_figures(result.trials, result.records, result.values, facts,
+                                                        result.cells.size(), estimators, std::nullopt, seed);
   result.summaries = std::move(sizes.means);
   result.estimates = std::move(sizes.estimates);
   // For these three rates, the released column `mean` is total work over total time too.
@@ -155,7 +155,8 @@ StudyResult network_result(const ScaleStudy& study, const std::vector<TrialRecor
 }
 
 // Each run is compared with that of the same size and seed on the fewest threads. 0 stands for all cores.
-void add_thread_speed_ups(const ScaleStudy& study, std::vector<TrialRecord>& records) {
+void add_thread_speed_ups(const ScaleStudy& study, const std::vector<TrialRecord>& records,
+                          std::vector<study::FigureValues>& costs) {
   const std::uint32_t fewest = std::ranges::min(study.threads(), {}, [](std::uint32_t count) { return count - 1U; });
   const auto key_of = [&](const TrialRecord& record) {
     const Trial trial = study.trial(record.trial);
@@ -165,9 +166,11 @@ void add_thread_speed_ups(const ScaleStudy& study, std::vector<TrialRecord>& rec
   for (const TrialRecord& record : records)
     if (record.failure.empty() && study.cell(study.trial(record.trial).cell).threads == fewest)
       base_s[key_of(record)] = record.cost.wall_s;
-  for (TrialRecord& record : records)
+  for (std::size_t row = 0; row < records.size(); ++row) {
+    const TrialRecord& record = records[row];
     if (record.failure.empty() && record.cost.wall_s > 0 && base_s.contains(key_of(record)))
-      record.values[kThreadSpeedUp] = base_s[key_of(record)] / record.cost.wall_s;
+      costs[row][kThreadSpeedUp] = base_s[key_of(record)] / record.cost.wall_s;
+  }
 }
 
 StudyResult simulator_result(const ScaleStudy& study, std::vector<TrialRecord> records) {
@@ -179,13 +182,15 @@ StudyResult simulator_result(const ScaleStudy& study, std::vector<TrialRecord> r
                             study.cell(cell).threads == 0 ? "all" : fmt::format("{}", study.cell(cell).threads)});
   for (std::uint64_t index = 0; index < study.grid_trials(); ++index) result.trials.push_back(study.trial(index));
   const auto rounds = static_cast<double>(study.base().rounds);
-  for (TrialRecord& record : records)
-    record.values = costs_of(record, study.trial(record.trial).repetition,
-                             static_cast<double>(study.cell(study.trial(record.trial).cell).nodes), rounds);
-  add_thread_speed_ups(study, records);
+  for (const TrialRecord& record : records) {
+    const Trial trial = study.trial(record.trial);
+    const auto nodes = static_cast<double>(study.cell(trial.cell).nodes);
+    result.values.push_back(costs_of(record, trial.repetition, nodes, rounds));
+  }
+  add_thread_speed_ups(study, records, result.values);
   result.records = std::move(records);
-  result.summaries = study::summarise_cells(result.trials, result.records, result.cells.size(), result.measures.size(),
-                                            std::nullopt, study.base().seed);
+  result.summaries = study::summarise_cells(result.trials, result.records, result.values, result.cells.size(),
+                                            result.measures.size(), std::nullopt, study.base().seed);
   return result;
 }
 

@@ -63,14 +63,6 @@ study::Sweep sweep_with_stored_base(const fs::path& definition, const fs::path& 
   return {read_definition(definition, {{{"base"}, present_path_of_base(definition, base).string()}}), base};
 }
 
-experiment::ExperimentConfig config_with_seed_of(const config::Value& base, std::vector<config::Override> changes) {
-  const std::vector<std::string> path{"seed"};
-  std::erase_if(changes, [&](const config::Override& change) { return change.path != path; });
-  if (const config::Value* const seed = base.find("seed")) changes.insert(changes.begin(), {path, *seed});
-  return experiment::read_config_text(R"({"seed": 0, "rounds": 1, "task": "synthetic", "miners": [{"count": 1}]})",
-                                      kStoredBaseName, ".", changes);
-}
-
 }  // namespace
 
 void store_base(const StudyDirectory& directory, const config::Value& base) {
@@ -102,6 +94,14 @@ study::Sweep read_stored_sweep(const fs::path& definition) {
           is_base ? base : definition.string(), folder.string(), part.name));
   }
   return sweep;
+}
+
+experiment::ExperimentConfig config_with_seed_of(const config::Value& base, std::vector<config::Override> changes) {
+  const std::vector<std::string> path{"seed"};
+  std::erase_if(changes, [&](const config::Override& change) { return change.path != path; });
+  if (const config::Value* const seed = base.find("seed")) changes.insert(changes.begin(), {path, *seed});
+  return experiment::read_config_text(R"({"seed": 0, "rounds": 1, "task": "synthetic", "miners": [{"count": 1}]})",
+                                      kStoredBaseName, ".", changes);
 }
 
 std::optional<study::Sweep> grid_of_python_sweep(const fs::path& definition) {

@@ -16,6 +16,10 @@ void list_stored_base(const StudyDirectory& directory, Manifest& manifest);
 /// Reads the sweep.json or plan.json of a folder, with the base that its runs had. \throws UserError if that is lost.
 [[nodiscard]] study::Sweep read_stored_sweep(const std::filesystem::path& definition);
 
+/// A trivial network that stands in for one that cannot be read. It has the seed that the base and the changes give.
+[[nodiscard]] experiment::ExperimentConfig config_with_seed_of(const config::Value& base,
+                                                               std::vector<config::Override> changes);
+
 /// Reads the grid and the seeds of a sweep whose configs have parts that were written in Python, without these parts.
 /// Absent for any other sweep. Its configs have only their seeds, so it serves for tables, but not for an answer or a
 /// page. \param definition its sweep.json.

@@ -147,8 +147,7 @@ std::optional<SweepAdvice> advise_by_goal(const DesignStudy& designs) {
                                       {"mean", best.mean(objective.metric).value_or(0)},
                                       {"seeds", std::uint64_t{best.runs.size()}}};
   std::string caveat = designs.caveat;
-  if (const auto* const check = designs.result.check_of(to);
-      check != nullptr && check->ruling == study::Ruling::transient)
+  if (const auto* const check = designs.result.check_of(to); check != nullptr && check->doubts.is_transient)
     caveat = join_clauses({caveat, "it does not hold in longer runs"}, "; ").text;
   for (const study::RunView& run : best.runs)
     if (caveat.empty()) caveat = shut_out_note(run.notes);
@@ -169,15 +168,18 @@ std::optional<SweepAdvice> advise(const SweepReport& report) {
                                       {"chosen_by", judged.figure().label},
                                       {"mean", chosen.estimate.value},
                                       {"seeds", std::uint64_t{chosen.estimate.by_seed.size()}}};
-  const bool is_refuted = confirmation_of(report, judged, *ranking).first == study::Ruling::refuted;
+  const study::RankingCheck check = check_of_sweep(report, judged, ranking);
+  const bool is_refuted = check.doubts.ruling == study::Ruling::refuted;
+  const bool lacks_margin = check.doubts.ruling == study::Ruling::no_margin;
   const bool is_guess = std::ranges::any_of(
       ranking->ranked, [&](const SweepOption& option) { return is_guess_against(*ranking, option); });
-  const Clause caveat = join_clauses(
-      {ranking->harms.empty() ? "" : "the best mean" + ranking->harms, ranking->shut_out,
-       chosen.failures.failed > 0 ? failures_text(chosen.failures) : "", is_refuted ? "refuted on new seeds" : "",
-       is_guess ? "it rests on one seed" : "", doubt_about(ranking->ranked),
-       long_runs_of(report, judged, ranking).winner.empty() ? "" : "another option is better in longer runs"},
-      "; ");
+  const Clause caveat =
+      join_clauses({ranking->harms.empty() ? "" : "the best mean" + ranking->harms, ranking->shut_out,
+                    chosen.failures.failed > 0 ? failures_text(chosen.failures) : "",
+                    is_refuted ? "refuted on new seeds" : "", is_guess ? "it rests on one seed" : "",
+                    doubt_about(ranking->ranked), lacks_margin ? "its time limit loses work on slower hardware" : "",
+                    check.longer.is_overtaken ? "another option is better in longer runs" : ""},
+                   "; ");
   return advice_of_pair(*report.sweep, *pair, ranking->changes, details, caveat.text);
 }
 

@@ -9,6 +9,7 @@
 #include "core/shell_command.hpp"
 #include "input/json/json.hpp"
 #include "report/answer/findings_of.hpp"
+#include "report/answer/goal.hpp"
 #include "report/page_data/learning_curves.hpp"
 #include "report/results/conclusions.hpp"
 #include "report/results/stored_base.hpp"
@@ -32,10 +33,18 @@ namespace {
 using study::Sweep;
 using study::Trial;
 
+std::vector<study::FigureValues> values_of_metrics(const Sweep& sweep, std::span<const study::TrialRecord> records) {
+  const study::StudyMetrics metrics = stored_metrics(sweep.sweep_config());
+  std::vector<study::FigureValues> values;
+  for (const study::TrialRecord& record : records) values.push_back(metrics.values_in(record));
+  return values;
+}
+
 // \param grid has no records yet.
 std::shared_ptr<const SweepReport> report_of_check(SweepReport grid) {
   grid.result.records = study::repeated_trials(*grid.sweep, grid.check_records, grid.result.trials);
   if (grid.result.records.empty()) return nullptr;
+  grid.result.values = values_of_metrics(*grid.sweep, grid.result.records);
   grid.is_check = true;
   return std::make_shared<const SweepReport>(std::move(grid));
 }
@@ -62,7 +71,8 @@ SweepReport report_without_summaries(const Sweep& sweep, std::vector<std::string
   records.erase(of_check.begin(), of_check.end());
   if (!report.check_records.empty()) report.check = report_of_check(report);
   result.records = std::move(records);
-  for (study::TrialRecord& record : result.records) report.curves.push_back(take_curve(record.values));
+  result.values = values_of_metrics(sweep, result.records);
+  for (const study::TrialRecord& record : result.records) report.curves.push_back(curve_of(record));
   result.baseline = sweep.baseline_cell();
   report.is_complete = result.records.size() == result.trials.size();
   return report;
@@ -77,8 +87,9 @@ SweepReport make_sweep_report(const Sweep& sweep, std::vector<std::string> metri
     estimators[i] = study::estimator_of(figure_path_of(sweep.sweep_config().metrics[i]));
   std::vector<study::RunFacts> facts(result.records.size());
   std::ranges::transform(result.records, facts.begin(), study::facts_of);
-  study::CellSummaries cells = study::summarise_figures(result.trials, result.records, facts, result.cells.size(),
-                                                        estimators, result.baseline, sweep.first_seed());
+  study::CellSummaries cells = study::summarise_figures(result.trials, result.records, result.values, facts,
+                                                        result.cells.size(), estimators, result.baseline,
+                                                        sweep.first_seed());
   result.summaries = std::move(cells.means);
   result.estimates = std::move(cells.estimates);
   return report;

@@ -203,28 +203,24 @@ std::vector<std::optional<double>> Metrics::measure(const RunResult& result) con
   return values;
 }
 
-std::vector<std::optional<double>> Metrics::record(const RunResult& result) const {
-  std::vector<std::optional<double>> values = measure(result);
-  const experiment::Judgement judgement = experiment::judge(result.summary);
-  const auto& rows = result.summary.test_rows;
-  values.insert(values.end(), {static_cast<double>(judgement.outcome), static_cast<double>(judgement.measure),
-                               judgement.value, rows ? std::optional{rows->most_frequent_class} : std::nullopt});
-  values.emplace_back(experiment::lost_share(result.summary));
+study::Figures Metrics::to_store(const study::FigureValues& values, const RunResult& result) const {
+  study::Figures figures;
+  for (std::size_t i = 0; i < metrics_.size(); ++i) {
+    const std::string path = without_slash(metrics_[i].field);
+    study::store_figure(figures, study::stored_name(metrics_[i]), values[i]);
+    if (const std::optional<double> lost_share = study::lost_in_region_of(path, result.summary))
+      study::store_figure(figures, study::name_of_regional_loss(path), lost_share);
+  }
   const auto is_of_list = [](const MetricConfig& one) { return pattern_of(one.field).find('*') != std::string::npos; };
-  if (std::ranges::none_of(metrics_, is_of_list)) return values;
+  if (std::ranges::none_of(metrics_, is_of_list)) return figures;
   const config::Value summary = summary_document(result.summary);
   for (const MetricConfig& metric : metrics_) {
     const std::string subject = find_number(summary, metric.field).subject;
     // A double holds 48 bits of the hash exactly.
-    values.push_back(subject.empty() ? std::nullopt : std::optional{static_cast<double>(hash_text(subject) >> 16U)});
+    if (!subject.empty())
+      study::store_figure(figures, study::name_of_subject(metric), static_cast<double>(hash_text(subject) >> 16U));
   }
-  return values;
-}
-
-void Metrics::append_work(const RunResult& result, std::vector<std::optional<double>>& values) const {
-  std::vector<std::string> figures;
-  for (const MetricConfig& metric : metrics_) figures.push_back(without_slash(metric.field));
-  study::append_work(result, figures, values);
+  return figures;
 }
 
 void check_summary_number(const std::string& path, const std::string& place) {

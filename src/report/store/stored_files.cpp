@@ -13,6 +13,7 @@
 #include "report/store/old_formats.hpp"
 #include "report/store/stored_summary.hpp"
 #include "study/old_identity.hpp"
+#include "study/old_journals.hpp"
 
 #include <algorithm>
 #include <map>
@@ -105,6 +106,7 @@ study::StoredTrials read_trials(const fs::path& directory, const study::Study& s
   std::vector<NamedHash> earlier_identity;
   const auto read = [&](const fs::path& folder) {
     study::StoredTrials stored = study::Journal::read(folder / kJournalName);
+    study::name_old_figures(stored, study);
     if (stored.format == 0) return stored;
     if (version.value_or(results_version_of(stored.identity)) != results_version_of(stored.identity))
       throw UserError(

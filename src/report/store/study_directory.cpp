@@ -169,6 +169,7 @@ std::string outdated_trials_because(const fs::path& folder, std::string_view ide
   const study::StoredTrials stored = study::Journal::read(folder / kJournalName);
   if (stored.format == 0) return "";
   const IdentityMatch match = match_identity(join_hashes(stored.identity), identity);
+  if (match.kind == IdentityMatch::Kind::same && !stored.has_current_format()) return "they have an old format";
   return match.kind == IdentityMatch::Kind::other_results ? match.reason : "";
 }
 

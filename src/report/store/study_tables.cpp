@@ -35,14 +35,14 @@ void write_trials_csv(std::ostream& out, const StudyResult& study) {
   std::vector<std::string> columns{"repetition", "seed", "digest"};
   columns.insert(columns.end(), study.measures.begin(), study.measures.end());
   head_with_axes(csv, study, columns);
-  for (const TrialRecord& record : study.records) {
+  for (std::size_t row = 0; row < study.records.size(); ++row) {
+    const TrialRecord& record = study.records[row];
     const study::Trial& trial = study.trials[record.trial];
     axis_cells(csv, study, trial.cell);
     csv.cell(trial.repetition);
     csv.cell(trial.seed);
     csv.cell(record.digest);
-    for (std::size_t measure = 0; measure < study.measures.size(); ++measure)
-      csv.cell(measure < record.values.size() ? record.values[measure] : std::nullopt);
+    for (const std::optional<double>& value : study.values[row]) csv.cell(value);
     csv.end_row();
   }
 }
@@ -89,14 +89,15 @@ void write_times_csv(std::ostream& out, const StudyResult& study) {
   std::vector<std::string> columns{"repetition", "wall_s", "cpu_s", "peak_memory_bytes"};
   if (compares_threads) columns.insert(columns.end(), {"thread_speed_up", "shared_machine"});
   head_with_axes(csv, study, columns);
-  for (const TrialRecord& record : study.records) {
+  for (std::size_t row = 0; row < study.records.size(); ++row) {
+    const TrialRecord& record = study.records[row];
     const study::Trial& trial = study.trials[record.trial];
     axis_cells(csv, study, trial.cell);
     csv.cell(trial.repetition);
     csv.cell(record.cost.wall_s);
     csv.cell(record.cost.cpu_s);
     csv.cell(record.cost.peak_memory_bytes);
-    if (compares_threads) csv.cell(record.values.back());
+    if (compares_threads) csv.cell(study.values[row].back());
     if (compares_threads) csv.cell(record.failure.empty() && !record.cost.cpu_s ? 1U : 0U);
     csv.end_row();
   }

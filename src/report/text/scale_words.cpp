@@ -15,15 +15,13 @@ namespace {
 
 using statistics::Estimate;
 using study::MeasureSummary;
-using study::ScaleMeasure;
 using study::ScalingKind;
 
-std::optional<double> network_mean(const ScaleReport& report, std::uint64_t cell, ScaleMeasure measure) {
+std::optional<double> network_mean(const ScaleReport& report, std::uint64_t cell, std::string_view measure) {
   const std::uint64_t threads = report.simulator.cells.size() / report.network.cells.size();
   const StudyResult& network =
       report.network_by_threads.empty() ? report.network : report.network_by_threads[cell % threads];
-  const MeasureSummary& summary = network.estimate(cell / threads, static_cast<std::size_t>(measure));
-  return summary.count > 0 ? std::optional{summary.mean} : std::nullopt;
+  return ScaleSize{network, cell / threads}.mean(measure);
 }
 
 std::optional<double> cost_mean(const ScaleReport& report, std::uint64_t cell, std::size_t measure) {
@@ -51,16 +49,16 @@ std::string describe_growth(const std::string& threads, const statistics::Fitted
 }  // namespace
 
 std::vector<Clause> simulator_row(const ScaleReport& report, std::uint64_t cell) {
-  const auto network = [&](ScaleMeasure measure) { return network_mean(report, cell, measure); };
-  auto hub = network(ScaleMeasure::hub_utilisation_to_nodes);
-  if (const auto back = network(ScaleMeasure::hub_utilisation_to_hub); hub && back) hub = std::max(*hub, *back);
+  const auto network = [&](std::string_view measure) { return network_mean(report, cell, measure); };
+  auto hub = network("hub_utilisation_to_nodes");
+  if (const auto back = network("hub_utilisation_to_hub"); hub && back) hub = std::max(*hub, *back);
   const ScaleSize size{report.network, cell * report.network.cells.size() / report.simulator.cells.size()};
   const auto& names = report.simulator.cells[cell];
   const MeasureSummary& wall_s = report.simulator.summary(cell, 0);
-  return {format_count(std::stoull(names[0])), names[1], cell_or_dash("round_s", network(ScaleMeasure::round_time_s)),
-          cell_or_dash("speed_up", network(ScaleMeasure::speed_up)),
+  return {format_count(std::stoull(names[0])), names[1], cell_or_dash("round_s", network("round_time_s")),
+          cell_or_dash("speed_up", network("speed_up")),
           cell_or_dash("parallel_efficiency", size.mean("parallel_efficiency")), hub ? format_percent(*hub) : "–",
-          cell_or_dash("messages", network(ScaleMeasure::messages)), cell_or_dash("bytes", network(ScaleMeasure::bytes)),
+          cell_or_dash("messages", network("messages")), cell_or_dash("bytes", network("bytes")),
           wall_s.count > 0 ? number_cell("round_s", wall_s.mean, wall_s.student) : "–",
           cell_or_dash("messages", cost_mean(report, cell, 3)), cell_or_dash("round_s", cost_mean(report, cell, 4), 1e-9),
           cell_or_dash("bytes", cost_mean(report, cell, 2))};

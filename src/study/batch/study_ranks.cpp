@@ -37,7 +37,7 @@ void copy_journal_from_first_rank(Journal& journal) {
 }
 
 void serialize_record(TrialRecord& record, Archive& archive) {
-  archive(record.trial, record.failure, record.digest, record.values, record.cost.wall_s, record.cost.cpu_s,
+  archive(record.trial, record.failure, record.digest, record.cost.wall_s, record.cost.cpu_s,
           record.cost.peak_memory_bytes, record.key_figures, record.notes, record.figures);
 }
 

@@ -76,13 +76,13 @@ double decisions_in_one_round(const Probe& run) {
   return run.decisions / run.rounds.value_or(1);
 }
 
-// Returns by how much a change saves more lost work than it must. It must save half of the loss, and at least half of
-// kNotableLoss. If the change gets work done where none was, the margin is its useful share.
+// Returns by how much a change saves more lost work than it must. It must save half of the loss, and more than a
+// negligible share. If the change gets work done where none was, the margin is its useful share.
 double margin_of_saved_work(const Probe& before, const Probe& after) {
   const bool makes_work_possible = before.work <= 0 && after.work > 0;
   if (makes_work_possible) return after.useful_share;
   const double saving = before.loss - after.loss;
-  const double required_saving = std::max(before.loss, kNotableLoss) / 2;
+  const double required_saving = std::max(before.loss / 2, experiment::kNegligibleLoss);
   return saving - required_saving;
 }
 
@@ -157,7 +157,7 @@ bool gives_up_sooner(std::span<const ProbePair> pairs) {
     done_before += 1 - before.loss;
     done_after += 1 - after.loss;
   }
-  return done_after < (1 - experiment::kToleratedLoss) * done_before;
+  return done_before > 0 && experiment::is_excessive_loss(1 - done_after / done_before);
 }
 
 double kept_share(std::span<const Probe> described, std::span<const Probe> other) {
@@ -185,7 +185,7 @@ bool loses_work(std::span<const ProbePair> pairs) {
   // A time to a target already reflects the amount of work, so compare only the rated share in that case.
   const auto rated_figure = all_reach_target ? &Probe::rated_share : &Probe::rated_work;
   const BeforeAndAfter rated = *paired_mean(pairs, rated_figure);
-  const bool falls_short = shortfall_of(rated.after, rated.before) > kToleratedShortfall;
+  const bool falls_short = experiment::is_excessive_loss(shortfall_of(rated.after, rated.before));
   // Excuse the shortfall if the unchanged network has nothing rated either, and the changed one does some work.
   const bool is_excused = rated.before <= 0 && paired_mean(pairs, &Probe::work)->after > 0;
   if (falls_short && !is_excused) return true;
@@ -195,7 +195,7 @@ bool loses_work(std::span<const ProbePair> pairs) {
   const auto is_outlier = [&](const ProbePair& pair) {
     const auto& [before, after] = pair;
     const double expected_share = std::min(mean_useful_share, before.useful_share);
-    return after.useful_share < expected_share - kToleratedShortfall;
+    return experiment::is_excessive_loss(expected_share - after.useful_share);
   };
   return std::ranges::any_of(pairs, is_outlier);
 }
@@ -285,9 +285,6 @@ void add_first_seed(const ProbePair& first, Remedy& remedy) {
 // Short runs can overrate a change: a faster network ends its rounds sooner, so it meets fewer of the outages that
 // build up over time.
 bool lasts_in_longer_runs(const LongRun& before, const LongRun& after, Remedy& remedy) {
-  // revised() lowers a ruling if the longer runs fail, break a condition or are missing.
-  const bool holds_in_longer_runs = after.revised(Ruling::confirmed) == Ruling::confirmed;
-  if (!holds_in_longer_runs) return false;
   // Note the figures in which the short runs mislead.
   remedy.check->long_run_loss = after.differing_value("lost_share");
   remedy.check->long_run_round_s = after.differing_value("round_s");

@@ -11,9 +11,6 @@
 
 namespace stakemine::study {
 
-/// A smaller share of lost shards is not worth an advice of its own.
-inline constexpr double kNotableLoss = 0.05;
-
 /// Holds two runs under the same seed: first the one without the change, and then the one with it.
 using ProbePair = std::pair<Probe, Probe>;
 

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "stakemine/study/limit_search.hpp"
-#include "stakemine/study/plan.hpp"
 
+#include "study/judge/doubts.hpp"
 #include "study/judge/fixed_faults.hpp"
 
 #include <cstdint>
@@ -14,6 +14,8 @@
 #include <vector>
 
 namespace stakemine::study {
+
+struct LongRun;
 
 inline constexpr std::string_view kStragglerLimit = "stragglers";
 
@@ -57,9 +59,10 @@ struct DecisionLine {
   std::optional<double> cost{};             ///< of a whole run; only with prices
   std::optional<double> quality{};          ///< only if the task trains a model
   std::uint64_t reached = 0;                ///< the runs that reach the target
-  Ruling ruling = Ruling::untested;         ///< of the judge, on the promise
+  Doubts doubts{};                          ///< about the promise
   std::optional<double> long_run_s{};       ///< only if longer runs differ
   std::optional<double> long_run_loss{};    ///< likewise
+  std::optional<double> noisy_s{};          ///< only if noise in the speeds changes the time
   std::optional<CurvePoint> as_written{};   ///< the same size and seeds without the settings
   std::vector<CurvePoint> curve{};          ///< its settings at each size, ascending; empty without any
   std::optional<Remedy> remedy{};           ///< absent unless its settings achieve an AdviceAim

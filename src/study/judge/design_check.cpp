@@ -1,58 +1,62 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/judge/design_check.hpp"
 
-#include "study/old_formats.hpp"
+#include "experiment/summary/equal_miners.hpp"
+#include "study/judge/confirm.hpp"
 #include "study/runs/changes.hpp"
 
 #include <algorithm>
-#include <array>
 
 namespace stakemine::study {
 namespace {
 
-// Offers the designs of a study to the judge: first the chosen one, and then the next best ones.
-class DesignSource final : public CandidateSource {
+// Offers the designs of a study to confirm(): first the chosen one, and then its successors.
+class DesignCandidate final : public Candidate {
  public:
-  DesignSource(const Goal& goal, SeedRange seeds, const DesignTools& tools, SearchResult& result)
-      : goal_(goal), seeds_(seeds), tools_(tools), result_(result) {}
+  DesignCandidate(const Goal& goal, const DesignTools& tools, Successors& successors, SearchResult& result)
+      : goal_(goal), tools_(tools), successors_(successors), result_(result), first_(result.chosen.value()) {}
 
+  // Returns false if a run is missing.
   bool run() && {
-    try_as_candidate(*result_.chosen);
-    const bool is_complete = ask_judge();
-    const bool is_last_check_empty = present_check().design.runs.empty();  // A run for it was missing.
-    if (is_last_check_empty) result_.checks.pop_back();
-    const DesignCheck* const best = best_tested(result_.checks);
-    if (best != nullptr) {
-      result_.chosen = best->index;
-      // Find the same check again without `const`, because longer runs may revise it.
-      const auto index_of_check = static_cast<std::size_t>(best - result_.checks.data());
-      check_in_longer_runs(result_.checks[index_of_check]);
-    }
-    return is_complete && !lacks_runs_;
+    successors_.teach(judge_);
+    begin_check(first_);
+    Doubts doubts = confirm(*this, {.first = tools_.seeds, .count = tools_.seeds}, judge_);
+    if (lacks_runs_) doubts.lacks_runs = true;
+    if (!result_.checks.empty()) chosen_check().doubts = doubts;
+    return !doubts.lacks_runs;
   }
 
  private:
-  // Returns false if a run is missing.
-  bool ask_judge() {
-    if (tools_.old_rules) return decide_as_old_judge(judge_, *this, seeds_);
-    return judge_.decide(*this, seeds_);
-  }
-
   [[nodiscard]] DesignCheck& present_check() const { return result_.checks.back(); }
-  void record(Ruling ruling) override { present_check().ruling = ruling; }
-
-  // Returns the rules for the present candidate, unless the journal of an old release dictates its own.
-  JudgeRules rules() override {
-    const std::size_t index = present_check().index;
-    const Design& design = result_.designs[index];
-    const double assigned_shards = design.runs.front().work.value_or(RunWork{}).assigned;  // 0 in older journals
-    const JudgeRules current_rules = JudgeRules::of(tools_.config(index), design.changes, assigned_shards);
-    return tools_.old_rules.value_or(current_rules);
+  [[nodiscard]] DesignCheck& chosen_check() const {
+    return *std::ranges::find(result_.checks, result_.chosen, &DesignCheck::index);
   }
+  JudgeRules rules() override { return present_check().rules; }
+  void record(Ruling ruling) override { present_check().doubts.ruling = ruling; }
+
+  // Makes a design the present candidate. Returns false if there is none.
+  bool begin_check(std::optional<std::size_t> index) {
+    if (!index) return false;
+    const Design& design = result_.designs[*index];
+    const Design& with_runs = design.runs.empty() ? result_.designs[first_] : design;
+    const double assigned_shards = with_runs.runs.front().work.value_or(RunWork{}).assigned;  // 0 in older journals
+    JudgeRules rules = JudgeRules::of(tools_.config(*index), design.changes, assigned_shards, goal_.in_runs);
+    if (std::ranges::any_of(sample_of(goal_, with_runs).constraints, &Constraint::varies)) rules.is_stochastic = true;
+    result_.checks.push_back({.index = *index, .rules = rules});
+    return true;
+  }
+
+  bool fall_back() override try { return begin_check(successors_.safer(judge_)); } catch (const RunsAreMissing&) {
+    lacks_runs_ = true;
+    return false;
+  }
+
+  bool refine() override { return begin_check(successors_.bolder()); }
 
   // Runs the present candidate, and keeps these runs in its check.
   std::optional<Sample> measure(SeedRange seeds, Hardware hardware) override {
     DesignCheck& check = present_check();
+    if (!check.rules.is_stochastic) seeds.count = 1;  // All seeds give the same run.
     Design fresh = result_.designs[check.index];
     fresh.runs.clear();
     const bool has_all_runs = tools_.fill(check.index, fresh, seeds, hardware);
@@ -71,14 +75,21 @@ class DesignSource final : public CandidateSource {
     return sample_of(goal_, fresh);
   }
 
-  // Repeats a design for longer, and revises its ruling if it fails there. The design stays the answer even then,
-  // because the user may mean a short job.
-  void check_in_longer_runs(DesignCheck& check) {
-    if (tools_.long_runs == nullptr) return;
-    LongRunSubject subject{.name = text_of_changes(check.design.changes),
+  Ruling settle() override {
+    const bool is_last_check_empty = present_check().design.runs.empty();  // A run for it was missing.
+    if (is_last_check_empty) result_.checks.pop_back();
+    if (result_.checks.empty()) return Ruling::untested;
+    if (const DesignCheck* const best = result_.best_check()) result_.chosen = best->index;
+    return chosen_check().doubts.ruling;
+  }
+
+  LongerRuns repeat_for_longer() override {
+    if (tools_.long_runs == nullptr || result_.best_check() == nullptr) return {};
+    DesignCheck& check = chosen_check();
+    LongRunSubject subject{.name = text_of_changes(check.design.changes) + mark_of(tools_.speeds),
                            .config = [&] { return tools_.config(check.index); },
                            .first_trial = {.seed = check.design.runs.front().seed},
-                           .layout = goal_.layout,
+                           .metrics = goal_.metrics,
                            .figures = watched_figures(goal_)};
     // Take the runs up to the first gap in their seeds. Gaps occur if the sweep varies the seed itself.
     for (const RunView& run : check.design.runs) {
@@ -86,96 +97,36 @@ class DesignSource final : public CandidateSource {
       if (run.seed != next_seed) break;
       subject.short_runs.push_back(run);
     }
-    check.long_run = repeat_for_longer(std::move(subject), *tools_.long_runs);
-    if (check.long_run == nullptr) return;
-    check.ruling = check.long_run->revised(check.ruling);
-    lacks_runs_ = lacks_runs_ || check.long_run->lacks_runs;
+    check.long_run = study::repeat_for_longer(std::move(subject), *tools_.long_runs);
+    return {.of_answer = {check.long_run}};
   }
 
-  // Whether the next design may be safer than the one whose check has just failed. If not, it could pass only by luck.
-  // \param next its runs under the seeds of the study.
-  [[nodiscard]] bool may_be_safer(const Sample& next) const {
-    const DesignCheck& failed = present_check();
-    const Sample on_new_seeds = sample_of(goal_, failed.design);
-    const Sample on_study_seeds = sample_of(goal_, result_.designs[failed.index]);
-    // Accept any design if a rare fault or a time limit may have caused the failure. The seeds of the study say nothing
-    // about these.
-    const bool has_chance_faults = on_study_seeds.runs.front().unobserved_faults.has_value();
-    const bool has_tested_time_limit = !failed.slower.runs.empty();  // Only that test uses slower hardware.
-    if (has_chance_faults || has_tested_time_limit) return true;
+  // Repeats the whole search, because a small change of a figure can move the best design far.
+  NoisyRuns repeat_with_noise() override {
+    const bool shares_link = has_flag(result_.designs[first_].runs.front(), common_figure::kSharesLink);
+    if (!shares_link || !experiment::may_stay_in_step(tools_.config(first_))) return {};
+    SearchResult noisy = tools_.repeat_with_noise(PlanSteps::search);
+    if (noisy.outcome == PlanOutcome::unfinished) return {.are_missing = true};
+    if (has_same_objective(noisy)) return {};
 
-    // Go through the constraints that the check has left in doubt. In each, `next` must have more slack than the failed
-    // design had under the same seeds of the study.
-    for (std::size_t i = 0; i < on_study_seeds.constraints.size(); ++i) {
-      const Constraint& in_check = on_new_seeds.constraints[i];
-      const Constraint& in_study = on_study_seeds.constraints[i];
-      const bool is_in_doubt = in_check.ruling() != Ruling::confirmed && in_check.varies();
-      // If several seeds of the study all gave the same margin, they met no bad run, so their slack proves nothing.
-      const bool is_slack_informative = in_study.varies() || on_study_seeds.runs.size() == 1;
-      const bool has_no_more_slack = next.constraints[i].slack <= in_study.slack;
-      if (is_in_doubt && is_slack_informative && has_no_more_slack) return false;
-    }
-    return true;
+    // Check the other answer too, because the user gets to see it.
+    noisy = tools_.repeat_with_noise(PlanSteps::search_and_check);
+    if (noisy.outcome == PlanOutcome::unfinished) return {.are_missing = true};
+    result_.with_noise = std::make_shared<const SearchResult>(std::move(noisy));
+    return {.changes_answer = true};
   }
 
-  // Makes a design the candidate if it has had no check, meets the goal under all seeds of the study, and may be safer
-  // than the present candidate. Returns whether it did.
-  bool try_as_candidate(std::size_t index) {
-    Design& design = result_.designs[index];
-    const bool has_had_check = result_.check_of(index) != nullptr;
-    if (lacks_runs_ || has_had_check) return false;
-    if (!standing_of(goal_, design).meets()) return false;
-    if (!design.has_all_seeds) {
-      // The design has run only under the first seed. Run the other seeds of the study, and then try again.
-      const std::uint64_t study_seed_count = seeds_.first;  // The judge's seeds follow those of the study.
-      const SeedRange other_seeds{.first = 1, .count = study_seed_count - 1};
-      design.has_all_seeds = tools_.fill(index, design, other_seeds, Hardware::as_described);
-      lacks_runs_ = !design.has_all_seeds;
-      return try_as_candidate(index);
-    }
-    const Sample sample = sample_of(goal_, design);
-    const bool is_fallback = !result_.checks.empty();
-    const bool must_be_safer = is_fallback && !tools_.old_rules;  // Old releases did not demand it.
-    if (must_be_safer && !may_be_safer(sample)) return false;
-    judge_.learn_misses(sample);
-    result_.checks.push_back({.index = index});  // The last check is that of the present candidate.
-    return true;
-  }
-
-  // Whether a further design may get a check.
-  [[nodiscard]] bool may_check_further_design() const {
-    constexpr std::size_t kMaxChecks = 8;
-    constexpr std::size_t kMaxOldChecks = 5;
-    if (!tools_.old_rules) return result_.checks.size() != kMaxChecks;
-    // An old release went on only if the present design was refuted and had a result.
-    if (present_check().ruling != Ruling::refuted) return false;
-    const bool has_result = criteria_of(goal_, present_check().design).has_value();
-    return has_result && result_.checks.size() != kMaxOldChecks;
-  }
-
-  // Tries the design that the search proposes, and then all designs from the best to the worst.
-  bool fall_back() override {
-    if (!may_check_further_design()) return false;
-    if (tools_.propose) {
-      const std::optional<std::size_t> proposed = tools_.propose(present_check());
-      if (proposed && try_as_candidate(*proposed)) return true;
-    }
-    std::vector<std::pair<Standing, std::size_t>> ranked;
-    for (std::size_t index = 0; index < result_.designs.size(); ++index)
-      ranked.emplace_back(standing_of(goal_, result_.designs[index]), index);
-    std::ranges::sort(ranked);
-    bool has_candidate = false;
-    for (const auto& [standing, index] : ranked) {
-      has_candidate = try_as_candidate(index);
-      if (has_candidate) break;
-    }
-    return has_candidate;
+  [[nodiscard]] bool has_same_objective(const SearchResult& noisy) const {
+    if (noisy.outcome == PlanOutcome::out_of_reach) return false;
+    const double exact = criteria_of(goal_, result_.designs[first_]).value().front();
+    return !is_moved_by_noise(exact, criteria_of(goal_, noisy.chosen_design()).value().front());
   }
 
   const Goal& goal_;
-  SeedRange seeds_;
   const DesignTools& tools_;
+  Successors& successors_;
   SearchResult& result_;
+  std::size_t first_;  // the design that the search has chosen
   Judge judge_;
   bool lacks_runs_ = false;
 };
@@ -187,8 +138,28 @@ const DesignCheck* SearchResult::check_of(std::optional<std::size_t> index) cons
   return found == checks.end() ? nullptr : &*found;
 }
 
-bool check_designs(const Goal& goal, SeedRange seeds, const DesignTools& tools, SearchResult& result) {
-  return DesignSource{goal, seeds, tools, result}.run();
+const DesignCheck* SearchResult::best_check() const {
+  const DesignCheck* last_confirmed = nullptr;
+  const DesignCheck* last_that_held = nullptr;
+  for (const DesignCheck& check : checks) {
+    if (check.doubts.ruling == Ruling::confirmed) last_confirmed = &check;
+    if (check.doubts.ruling >= Ruling::by_chance) last_that_held = &check;
+  }
+  return last_confirmed != nullptr ? last_confirmed : last_that_held;
+}
+
+const Design& SearchResult::boundary() const {
+  return designs[checks.empty() ? chosen.value() : checks.front().index];
+}
+
+const Design& SearchResult::chosen_design() const {
+  const Design& design = designs[chosen.value()];
+  const DesignCheck* const check = check_of(chosen);
+  return design.runs.empty() && check != nullptr ? check->design : design;
+}
+
+bool check_designs(const Goal& goal, const DesignTools& tools, Successors& successors, SearchResult& result) {
+  return DesignCandidate{goal, tools, successors, result}.run();
 }
 
 }  // namespace stakemine::study

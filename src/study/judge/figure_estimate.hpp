@@ -78,8 +78,8 @@ struct CellSummaries {
 };
 /// As summarise_cells(). \param facts [records] \param estimators [measures]
 [[nodiscard]] CellSummaries summarise_figures(std::span<const Trial> trials, std::span<const TrialRecord> records,
-                                              std::span<const RunFacts> facts, std::uint64_t cell_count,
-                                              std::span<const Estimator> estimators,
+                                              std::span<const FigureValues> values, std::span<const RunFacts> facts,
+                                              std::uint64_t cell_count, std::span<const Estimator> estimators,
                                               std::optional<std::uint64_t> baseline, std::uint64_t seed);
 
 }  // namespace stakemine::study

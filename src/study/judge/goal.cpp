@@ -3,6 +3,7 @@
 
 #include "config/upper_limit.hpp"
 #include "experiment/summary/key_figures.hpp"
+#include "study/judge/single_runs.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -12,23 +13,26 @@
 namespace stakemine::study {
 namespace {
 
-// Returns the mean of the objective. It is absent if a run has not worked or lacks the figure. Without an objective,
-// all designs are equally good.
+// Returns the mean of the objective. It is absent if a run has not worked or lacks the figure. With Goal::in_runs, as
+// many runs may do so as may miss a condition.
 std::optional<double> objective_of(const Goal& goal, const Design& design) {
-  const auto is_usable = [&](const RunView& run) {
-    if (goal.ignores_outcomes) return run.failure.empty();
-    return has_worked(run);
-  };
-  if (!std::ranges::all_of(design.runs, is_usable)) return std::nullopt;
-  if (goal.objective.path.empty()) return 0.0;
-  return design.mean(goal.objective.metric);
+  const bool is_axis = goal.objective.path.empty();
+  std::vector<Observation> usable;
+  for (const RunView& run : design.runs) {
+    const std::optional<double> value = is_axis ? design.number : run.values[goal.objective.metric];
+    if (has_worked(run) && value && std::isfinite(*value)) usable.push_back({*value, run.seed, run.facts});
+  }
+  const RunShare share{.runs = design.runs.size(), .held = usable.size()};
+  if (usable.empty() || !share.reaches(goal.in_runs.value_or(1))) return std::nullopt;
+  if (is_axis) return design.number;
+  return pooled_value(design.kind(goal.objective.metric), usable);
 }
 
 // Whether the user has written a condition on the useful work or on the missed ratings. It replaces the implied
 // condition on the ratings.
 bool has_own_rule_on_ratings(const Goal& goal) {
   return std::ranges::any_of(goal.requirements, [&](const Requirement& requirement) {
-    const experiment::FigureTraits& traits = goal.layout.metrics().at(requirement.figure.metric).traits;
+    const experiment::FigureTraits& traits = goal.metrics.all().at(requirement.figure.metric).traits;
     const bool limits_useful_work = traits.lost_work == experiment::LostWork::counted;
     const bool limits_missed_ratings = requirement.figure.path == experiment::kMissedRatingsPath;
     return limits_useful_work || limits_missed_ratings;
@@ -45,7 +49,7 @@ std::vector<JudgedFigure> judged_figures_of_goal(const Goal& goal) {
   using experiment::Better;
   std::vector<JudgedFigure> figures;
   const auto add = [&](const GoalFigure& figure, Better wanted) {
-    const experiment::FigureTraits& traits = goal.layout.metrics().at(figure.metric).traits;
+    const experiment::FigureTraits& traits = goal.metrics.all().at(figure.metric).traits;
     figures.push_back({figure.path, figure.metric, wanted, traits});
   };
   if (!goal.objective.path.empty()) {
@@ -70,21 +74,21 @@ ProblemSize problem_size_of_designs(const Goal& goal, std::span<const JudgedFigu
 }
 
 // Returns the implied requirement that all runs reach their "stop_when".
-Requirement implied_stop_requirement(const RecordLayout& layout) {
+Requirement implied_stop_requirement(const StudyMetrics& metrics) {
   // The figure is 1 for a run that has reached it, so its mean is 1 only if all have.
-  return {.figure = {.name = kStopFigure, .path = kStopFigure, .metric = layout.index_of(kStopFigure)},
+  return {.figure = {.name = kStopFigure, .path = kStopFigure, .metric = metrics.index_of(kStopFigure)},
           .text = std::string{kStopFigure} + " >= 1",
           .condition = {kStopFigure, config::Condition::Comparison::at_least, 1},
           .is_implied = true};
 }
 
 // Returns the implied requirement that a design does nearly as much of this work as the others.
-Requirement implied_work_requirement(const RecordLayout& layout, const WorkMeasure& measure) {
+Requirement implied_work_requirement(const StudyMetrics& metrics, const WorkMeasure& measure) {
   const std::string name = name_of_shortfall(measure);
   // Borrow the path of "lost_share", so that the shortfall is written like it. figure_in() computes the value itself.
-  return {.figure = {.name = name, .path = "lost_share", .metric = layout.index_of("lost_share")},
-          .text = fmt::format("{} <= {:g} %", name, 100 * kToleratedShortfall),
-          .condition = {"lost_share", config::Condition::Comparison::at_most, kToleratedShortfall},
+  return {.figure = {.name = name, .path = "lost_share", .metric = metrics.index_of("lost_share")},
+          .text = fmt::format("{} <= {:g} %", name, 100 * experiment::kToleratedLoss),
+          .condition = {"lost_share", config::Condition::Comparison::at_most, experiment::kToleratedLoss},
           .is_implied = true,
           .work = measure,
           .most_work = std::make_shared<double>(0)};
@@ -142,6 +146,13 @@ Goal Goal::loosened(std::size_t requirement, double share) const {
   return with_limit(requirement, limit_with_twelve_digits(new_limit));
 }
 
+Goal Goal::for_new_search() const {
+  Goal fresh = *this;
+  for (Requirement& requirement : fresh.requirements)
+    if (requirement.work) requirement.most_work = std::make_shared<double>(0);
+  return fresh;
+}
+
 double Goal::gain(double value, double other) const {
   if (value == other) return 0;
   const double improvement = direction == PlanGoal::least ? other - value : value - other;
@@ -159,7 +170,7 @@ void add_implied_requirements(Goal& goal, const Variation& variation) {
   // Require that the runs reach their "stop_when". A run that ends without reaching it may be shorter and cheaper.
   const bool mentions_stop = std::ranges::count(figures, kStopFigure, &JudgedFigure::path) > 0;
   if (variation.has_stop && !mentions_stop) {
-    goal.requirements.push_back(implied_stop_requirement(goal.layout));
+    goal.requirements.push_back(implied_stop_requirement(goal.metrics));
     figures.push_back({.path = kStopFigure});  // With it, a total needs no implied measure of the work.
   }
 
@@ -167,7 +178,7 @@ void add_implied_requirements(Goal& goal, const Variation& variation) {
   std::vector<WorkMeasure> measures = implied_measures(figures, size);
   if (compares_ratings) measures.push_back(kMeasureOfRatings);
   for (const WorkMeasure& measure : measures)
-    goal.requirements.push_back(implied_work_requirement(goal.layout, measure));
+    goal.requirements.push_back(implied_work_requirement(goal.metrics, measure));
 }
 
 bool has_worked(experiment::Outcome outcome) {
@@ -219,7 +230,7 @@ double Design::mean_work(const WorkMeasure& measure) const {
   return sum / static_cast<double>(runs.size());
 }
 
-void find_most_work(Goal& goal, std::span<const Design> designs) {
+void find_most_work(const Goal& goal, std::span<const Design> designs) {
   for (const Requirement& requirement : goal.requirements) {
     if (!requirement.work) continue;
     double& most_work = *requirement.most_work;
@@ -230,8 +241,9 @@ void find_most_work(Goal& goal, std::span<const Design> designs) {
   }
 }
 
-std::optional<double> figure_in(const Design& design, const Requirement& requirement) {
+std::optional<double> figure_in(const Goal& goal, const Design& design, const Requirement& requirement) {
   if (requirement.work) return shortfall_of(design.mean_work(*requirement.work), *requirement.most_work);
+  if (goal.in_runs) return worst_tolerated_value(goal, design, requirement);
   return design.mean(requirement.figure.metric);
 }
 
@@ -240,7 +252,7 @@ std::optional<Criteria> criteria_of(const Goal& goal, const Design& design) {
   if (!objective) return std::nullopt;
   Criteria criteria{*objective};
   for (const Requirement& requirement : goal.requirements) {
-    const std::optional<double> mean = figure_in(design, requirement);
+    const std::optional<double> mean = figure_in(goal, design, requirement);
     if (!mean) return std::nullopt;
     criteria.push_back(*mean);
   }
@@ -255,7 +267,7 @@ Misses misses_of(const Goal& goal, const Design& design) {
   if (misses.has_failed) misses.bits = kBitOfFailure;
   for (std::size_t i = 0; i < goal.requirements.size(); ++i) {
     const Requirement& requirement = goal.requirements[i];
-    const std::optional<double> figure = figure_in(design, requirement);
+    const std::optional<double> figure = figure_in(goal, design, requirement);
     if (figure && requirement.holds(*figure)) continue;
     if (requirement.is_implied) {
       misses.bits |= kBitOfFailure;
@@ -270,22 +282,24 @@ Misses misses_of(const Goal& goal, const Design& design) {
 Sample sample_of(const Goal& goal, const Design& design) {
   Sample sample{.constraints = std::vector(goal.requirements.size() + 1, kConstraintWithoutResult)};
   for (const RunView& run : design.runs) sample.runs.push_back(run.facts);
+  const RunShare share = runs_that_hold(goal, design);
+  sample.misses = share.misses();
   const std::optional<Criteria> criteria = criteria_of(goal, design);
   if (!criteria) return sample;
 
   sample.constraints.back().holds = true;  // The design has a result.
   for (std::size_t i = 0; i < goal.requirements.size(); ++i) {
     const Requirement& requirement = goal.requirements[i];
-    if (requirement.is_implied) {
-      // Judge an implied requirement only by its mean.
-      const double mean = figure_of_requirement(*criteria, i);
-      // Without margins, a slack only has to grow with the safety, so the limit need not be subtracted.
-      const double slack = requirement.is_upper_limit() ? -mean : mean;
-      sample.constraints[i] = Constraint{.holds = requirement.holds(mean), .slack = slack};
-    } else {
+    if (!requirement.is_implied && !goal.in_runs) {
       sample.constraints[i] = Constraint::of(requirement.condition, design.observations(requirement.figure.metric));
+      continue;
     }
+    // Judge the others only by their figure. Without margins, a slack only has to grow with the safety.
+    const double figure = figure_of_requirement(*criteria, i);
+    const double slack = requirement.is_upper_limit() ? -figure : figure;
+    sample.constraints[i] = Constraint{.holds = requirement.holds(figure), .slack = slack};
   }
+  if (goal.in_runs) add_doubt_about_share(goal, design, sample);
   return sample;
 }
 
@@ -294,6 +308,10 @@ std::vector<WatchedFigure> watched_figures(const Goal& goal) {
   if (!goal.objective.path.empty()) figures.push_back({goal.objective.path});
   for (const Requirement& requirement : goal.requirements)
     if (!requirement.is_implied) figures.push_back({requirement.figure.path, requirement.condition});
+  // A deadline keeps a round short however much work it loses, so these figures can hide a growing loss. Watch the lost
+  // share too, if any of them has a steady state and thus needs longer runs.
+  const auto has_steady_state = [](const WatchedFigure& figure) { return traits_of(figure.path).has_steady_state(); };
+  if (std::ranges::any_of(figures, has_steady_state)) figures.push_back({"lost_share"});
   return figures;
 }
 

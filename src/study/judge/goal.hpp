@@ -45,11 +45,14 @@ struct Requirement {
 
 struct Goal {
   PlanGoal direction = PlanGoal::least;
-  RecordLayout layout{};   ///< lists the metrics that each run records
-  GoalFigure objective{};  ///< has no path in a plan of one field, which seeks an end of that field
+  StudyMetrics metrics{};  ///< lists the metrics that each run records
+  GoalFigure objective{};  ///< has no path in a plan of one field, whose objective is Design::number
   std::vector<Requirement> requirements{};
-  bool ignores_outcomes = false;  ///< as the plans of one field did before 0.12.0
+  /// The share of the runs that must meet all requirements, except those on useful work. Absent: their means must.
+  std::optional<double> in_runs{};
 
+  /// The same goal for another search, which compares the useful work of its own designs.
+  [[nodiscard]] Goal for_new_search() const;
   /// The same goal with another limit for one requirement.
   [[nodiscard]] Goal with_limit(std::size_t requirement, double limit) const;
   /// The same with a limit that is looser by this share of itself, or tighter if the share is negative.
@@ -85,6 +88,7 @@ struct Design {
   std::string refusal{};                    ///< why the config does not accept it; empty if it does
   std::vector<RunView> runs{};
   bool has_all_seeds = false;  ///< it has run under every seed of the study
+  double number = 0;           ///< in a plan of one field: its value, in base units
 
   /// The estimate of a metric (figure_estimate.hpp). Absent without runs, or if one of them has no finite value.
   [[nodiscard]] std::optional<double> mean(std::size_t metric) const;
@@ -101,14 +105,15 @@ struct Design {
 };
 
 /// Sets Requirement::most_work from the designs that have a result under all seeds.
-void find_most_work(Goal& goal, std::span<const Design> designs);
+void find_most_work(const Goal& goal, std::span<const Design> designs);
 
-/// The figure that a requirement limits; absent if a run lacks it.
-[[nodiscard]] std::optional<double> figure_in(const Design& design, const Requirement& requirement);
+/// The figure that a requirement limits; absent if a run lacks it. It is the mean, or with Goal::in_runs the worst
+/// value among the best runs that make up this share.
+[[nodiscard]] std::optional<double> figure_in(const Goal& goal, const Design& design, const Requirement& requirement);
 
 /// The objective, followed by the figure of each requirement.
 using Criteria = std::vector<double>;
-/// Absent if a run has not worked or lacks one of the figures.
+/// Absent if a run has not worked or lacks one of the figures, unless Goal::in_runs tolerates that many misses.
 [[nodiscard]] std::optional<Criteria> criteria_of(const Goal& goal, const Design& design);
 
 /// Orders designs, the best first.
@@ -137,7 +142,7 @@ struct Misses {
 /// Returns one constraint for each requirement. A last one says whether the design has a result at all.
 [[nodiscard]] Sample sample_of(const Goal& goal, const Design& design);
 
-/// The objective and the conditions that the user has written.
+/// The objective, the conditions that the user has written, and the loss that may hide behind them.
 [[nodiscard]] std::vector<WatchedFigure> watched_figures(const Goal& goal);
 
 /// The best design with all seeds that meets the goal, or else the closest. Absent if none has a result.

@@ -69,6 +69,7 @@ Constraint Constraint::of(const config::Condition& condition, std::span<const Ob
 
 Ruling Constraint::ruling() const {
   if (!holds) return Ruling::refuted;
+  if (is_inconclusive) return Ruling::by_chance;
   // The mean holds, so the margins can only add doubt. Without margins, the constraint is confirmed.
   return ruling_on(margins) == Ruling::by_chance ? Ruling::by_chance : Ruling::confirmed;
 }
@@ -78,7 +79,7 @@ bool Constraint::varies() const {
 }
 
 bool Constraint::may_hold() const {
-  if (holds) return true;
+  if (holds || is_inconclusive) return true;
   if (!varies()) return false;
   // Only a positive margin can make up for a negative one. A limit such as "no loss at all" never gives one.
   const bool has_seed_with_slack = std::ranges::max(margins) > 0;
@@ -86,19 +87,21 @@ bool Constraint::may_hold() const {
 }
 
 JudgeRules JudgeRules::of(const experiment::ExperimentConfig& config, std::span<const config::Override> changes,
-                          double shards) {
-  constexpr double kMaxSeeds = 320;
+                          double shards, std::optional<double> in_runs) {
+  constexpr std::uint64_t kMaxSeedsOfMeans = 320;
+  const auto most_seeds = static_cast<double>(in_runs ? wanted_seeds_for(*in_runs) : kMaxSeedsOfMeans);
   // Divide the budget by the cost of a run. A run costs one assignment for each miner and round, or with dynamic
   // scheduling one for each shard if that is more.
   const double miner_rounds = static_cast<double>(config.miner_count()) * static_cast<double>(config.rounds);
   const double dispatched_shards = config.protocol.dispatch ? shards : 0;
   const double assignments = std::max(miner_rounds, dispatched_shards);
-  const double seeds = std::clamp(kMaxAssignments / assignments, double{kMaxNewSeeds}, kMaxSeeds);
+  const double seeds = std::clamp(kMaxAssignments / assignments, double{kMaxNewSeeds}, most_seeds);
   return {.is_stochastic = has_random_draws(config),
           .has_rare_faults = experiment::has_chance_faults(config),
           .has_own_rule = study::has_own_rule(config),
           .tests_margin = std::ranges::any_of(changes, sets_time_limit) && can_be_slowed(config),
-          .max_seeds = static_cast<std::uint64_t>(seeds)};
+          .max_seeds = static_cast<std::uint64_t>(seeds),
+          .in_runs = in_runs};
 }
 
 std::uint64_t fewest_new_seeds(const JudgeRules& rules, SeedEvidence evidence) {
@@ -157,8 +160,51 @@ void Judge::prefer_misses(const Sample& sample) {
 }
 
 bool Judge::decide(CandidateSource& source, SeedRange seeds) {
-  const std::uint64_t initial_count = seeds.count;
   rules_ = source.rules();
+  return rules_.in_runs ? decide_by_share(source, seeds) : decide_by_means(source, seeds);
+}
+
+bool Judge::decide_by_share(CandidateSource& source, SeedRange seeds) {
+  const std::uint64_t initial_count = seeds.count;
+  bool has_confirmed_one = false;
+  for (std::size_t tests = 1;; ++tests) {
+    const Ruling ruling = test_share(source, seeds);
+    if (ruling == Ruling::untested) return false;
+    source.record(ruling);
+    const bool would_doubt_any_candidate = ruling == Ruling::too_few_seeds || ruling == Ruling::same_draws;
+    if (would_doubt_any_candidate || tests == kMaxShareTests) return true;
+
+    if (ruling == Ruling::confirmed) has_confirmed_one = true;
+    const bool has_next_candidate = has_confirmed_one ? source.refine() : source.fall_back();
+    if (!has_next_candidate) return true;
+    rules_ = source.rules();
+    seeds = {.first = seeds.end(), .count = initial_count};
+  }
+}
+
+Ruling Judge::test_share(CandidateSource& source, SeedRange& seeds) {
+  if (!rules_.is_stochastic) return test(source, seeds);
+  const double share = rules_.in_runs.value();
+  const std::uint64_t all_seeds = std::max(seeds.count, rules_.max_seeds);
+  if (all_seeds < fewest_seeds_for(share)) {
+    // Nothing can be confirmed. Run a few seeds all the same, to see the share and to step back from a clear miss.
+    seeds.count = std::max(seeds.count, kMaxNewSeeds);
+    const Ruling ruling = test(source, seeds);
+    return ruling == Ruling::by_chance ? Ruling::too_few_seeds : ruling;
+  }
+
+  // Only all seeds can confirm the candidate, which keeps the bound exact. Give up early once they no longer can.
+  for (; seeds.count < all_seeds; seeds.count = std::min(2 * seeds.count, all_seeds)) {
+    const std::optional<Sample> sample = source.measure(seeds, Hardware::as_described);
+    if (!sample) return Ruling::untested;
+    const RunShare best_case{.runs = all_seeds, .held = all_seeds - sample->misses};
+    if (best_case.lower_bound() < share) return ruling_on(*sample);
+  }
+  return test(source, seeds);
+}
+
+bool Judge::decide_by_means(CandidateSource& source, SeedRange seeds) {
+  const std::uint64_t initial_count = seeds.count;
   while (true) {
     const Ruling ruling = test(source, seeds);
     if (ruling == Ruling::untested) return false;
@@ -213,16 +259,17 @@ Ruling Judge::test(CandidateSource& source, SeedRange seeds) {
 
 Ruling Judge::ruling_on_evidence() const {
   if (ruling_on(sample_) == Ruling::by_chance) return Ruling::by_chance;
+  const bool may_ignore_seed = rules_.has_own_rule && all_seeds_agree(sample_);
+  Ruling ruling = may_ignore_seed ? Ruling::same_draws : Ruling::confirmed;
+  if (rules_.in_runs) return ruling;  // The bound on the share allows for any rare fault.
+
   const std::size_t seeds = sample_.runs.size();
   SeedEvidence evidence{.has_varied = std::ranges::any_of(spreads_, &Spread::varies)};
   const std::uint64_t required_by_judge = fewest_new_seeds(rules_, evidence);
   const std::uint64_t required_by_study = std::min(sample_.min_seeds, rules_.max_seeds);
   if (seeds < required_by_judge || seeds < required_by_study) return Ruling::by_chance;
 
-  // Begin with the best ruling, and lower it for each remaining doubt.
-  Ruling ruling = Ruling::confirmed;
-  const bool may_ignore_seed = rules_.has_own_rule && all_seeds_agree(sample_);
-  if (may_ignore_seed) ruling = Ruling::same_draws;
+  // Lower the ruling for each remaining doubt.
   if (rules_.is_at_boundary) {
     for (std::size_t i = 0; i < spreads_.size(); ++i)
       ruling = std::min(ruling, ruling_with_bad_run(sample_.constraints[i], spreads_[i]));

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The best of many candidates looks better than it is, because the search has also selected its luck. The judge
 /// therefore tests the answers of `scale`, of plans and of a sweep's goal on seeds that the search has not used.
-/// docs/internals/searches.md explains its rules. Rulings are ordered from the worst to the best. `by_chance` means
-/// inconclusive: the means hold, but an interval crosses a limit, or the seeds are too few.
+/// docs/internals/searches.md explains its rules. Studies reach it through confirm().
 #pragma once
 
-#include "stakemine/study/plan.hpp"
+#include "stakemine/config/condition.hpp"
 
+#include "study/judge/doubts.hpp"
 #include "study/judge/figure_estimate.hpp"
+#include "study/judge/run_share.hpp"
 #include "study/judge/time_limits.hpp"
 
 #include <algorithm>
@@ -37,6 +38,7 @@ struct Constraint {
   bool holds = false;             ///< in the mean
   double slack = 0;               ///< the mean margin; without `margins`, any number that grows with the safety
   std::vector<double> margins{};  ///< as for ruling_on(); empty if only the mean counts
+  bool is_inconclusive = false;   ///< a test without margins cannot tell whether it holds for other seeds
 
   /// Measures how well these runs meet a condition. \param runs at least one.
   [[nodiscard]] static Constraint of(const config::Condition& condition, std::span<const Observation> runs);
@@ -55,6 +57,7 @@ struct Sample {
   std::vector<Constraint> constraints{};
   std::vector<RunFacts> runs{};
   std::uint64_t min_seeds = 0;  ///< lets a study demand more seeds than the judge would
+  std::uint64_t misses = 0;     ///< the runs in which a condition does not hold; only for JudgeRules::in_runs
 
   [[nodiscard]] bool may_hold() const { return std::ranges::all_of(constraints, &Constraint::may_hold); }
 };
@@ -70,10 +73,12 @@ struct JudgeRules {
   bool tests_margin = false;     ///< whether it sets a time limit that is to be tested on slower hardware
   std::uint64_t max_seeds = kMaxNewSeeds;
   bool is_at_boundary = true;  ///< whether a search has pushed it to a limit, so that one more bad run may refute it
+  std::optional<double> in_runs{};  ///< the share of the runs in which the conditions must hold; absent: for the means
 
   /// \param changes turn the base config into the candidate. \param shards assigned in a run.
   [[nodiscard]] static JudgeRules of(const experiment::ExperimentConfig& config,
-                                     std::span<const config::Override> changes, double shards);
+                                     std::span<const config::Override> changes, double shards,
+                                     std::optional<double> in_runs);
 };
 
 /// Holds the evidence from the runs so far.
@@ -98,16 +103,9 @@ class CandidateSource {
   virtual void record(Ruling ruling) = 0;
   /// Replaces the candidate by a safer one. Returns false, and keeps it, if there is none.
   virtual bool fall_back() = 0;
+  /// The same for a bolder candidate, which lies between the best confirmed one and one that has failed.
+  virtual bool refine() { return false; }
 };
-
-/// The candidate to use: the last one whose means held, because each is safer than the one before. May be null.
-template <class Tested>
-[[nodiscard]] const Tested* best_tested(const std::vector<Tested>& candidates) {
-  const Tested* best = nullptr;
-  for (const Tested& candidate : candidates)
-    if (candidate.ruling >= Ruling::by_chance) best = &candidate;
-  return best;
-}
 
 /// A *miss* is a run that violates a constraint, although another seed of the same candidate meets it. The judge
 /// remembers the worst miss of each constraint, because it shows how much one unlucky run can cost.
@@ -131,6 +129,11 @@ class Judge {
     std::optional<double> worst_miss;  ///< a negative margin
   };
 
+  /// These two are decide() for conditions on the means, and on a share of the runs.
+  [[nodiscard]] bool decide_by_means(CandidateSource& source, SeedRange seeds);
+  [[nodiscard]] bool decide_by_share(CandidateSource& source, SeedRange seeds);
+  /// As test(), for a share of the runs. \param seeds gets the number that the test has used.
+  [[nodiscard]] Ruling test_share(CandidateSource& source, SeedRange& seeds);
   /// Runs the present candidate under these seeds, and rules on it. Returns `untested` if a run is missing.
   [[nodiscard]] Ruling test(CandidateSource& source, SeedRange seeds);
   /// Decides whether the latest sample, whose means hold, has enough seeds to confirm the candidate.

@@ -12,6 +12,7 @@ namespace {
 // numbers for each kind of hardware.
 constexpr std::uint64_t kFirstCheckTrial = std::uint64_t{1} << 62U;
 constexpr std::uint64_t kKindsOfHardware = 3;
+constexpr std::uint64_t kNoisyRunBit = std::uint64_t{1} << 60U;
 static_assert(is_search_trial(kFirstCheckTrial));
 
 // Returns the distance between the seeds of two passes. It exceeds the span of the sweep's own seeds, so none repeats.
@@ -33,19 +34,21 @@ std::uint64_t seed_shift_of(const Sweep& sweep) {
 
 }  // namespace
 
-RunRequest check_request(const Sweep& sweep, std::uint64_t cell, SeedRange seeds, Hardware hardware) {
+RunRequest check_request(const Sweep& sweep, std::uint64_t cell, SeedRange seeds, Hardware hardware, Speeds speeds) {
   const std::uint64_t repetitions = sweep.sweep_config().repetitions;
   const std::uint64_t shift = seed_shift_of(sweep);
-  RunRequest request{[=, &sweep] { return on_hardware(sweep.config(cell), hardware, sweep.axis_changes(cell)); }};
+  RunRequest request{
+      [=, &sweep] { return on_hardware(with_speeds(sweep.config(cell), speeds), hardware, sweep.axis_changes(cell)); }};
   for (std::uint64_t repetition = seeds.first; repetition < seeds.end(); ++repetition) {
     // Repeat a trial of the sweep with a shifted seed. The sweep itself is pass 0.
     const std::uint64_t pass = repetition / repetitions;
     const std::uint64_t index = cell * repetitions + repetition % repetitions;
     Trial trial = sweep.trial(index);
     trial.seed += pass * shift;
-    // Number the run in the block of its pass and its hardware. The blocks begin with pass 1.
-    const std::uint64_t block = (pass - 1) * kKindsOfHardware + static_cast<std::uint64_t>(hardware);
-    const std::uint64_t number = kFirstCheckTrial + block * sweep.trial_count() + index;
+    // Number the run in the block of its pass and its hardware. Without noise, the blocks begin with pass 1.
+    const bool is_noisy = speeds == Speeds::noisy;
+    const std::uint64_t block = (is_noisy ? pass : pass - 1) * kKindsOfHardware + static_cast<std::uint64_t>(hardware);
+    const std::uint64_t number = kFirstCheckTrial + (is_noisy ? kNoisyRunBit : 0) + block * sweep.trial_count() + index;
     request.runs.push_back({number, trial});
   }
   return request;
@@ -58,8 +61,8 @@ std::vector<TrialRecord> repeated_trials(const Sweep& sweep, std::span<const Tri
 
   std::vector<TrialRecord> repeated;
   for (const TrialRecord& record : records) {
-    const bool is_long_run = (record.trial & kLongRunBit) != 0;
-    if (is_long_run) continue;
+    const bool is_of_other_config = (record.trial & (kLongRunBit | kNoisyRunBit)) != 0;
+    if (is_of_other_config) continue;
     // Decode the number that check_request() has given the run. Each pass has one block of numbers for each kind of
     // hardware, the described one first, and a block has one number for each trial.
     const std::uint64_t number = record.trial - kFirstCheckTrial;

@@ -28,9 +28,10 @@ class CellRepeater {
     return std::move(result_);
   }
 
-  // Repeats the two best options, and names the second as the winner if it overtakes the first in longer runs.
+  // Repeats the two best options, and notes whether the second overtakes the first in longer runs.
   SweepLongRuns repeat_best_options(const SweepRanking& ranking) && {
     const double best_value = long_value_of(ranking.best(), ranking.settings);
+    result_.cells_of_best = result_.cells.size();
     const SweepOption& rival = ranking.ranked[1];
     const bool rival_fails_more_often = rival.place == RankPlace::set_aside;
     if (rival_fails_more_often) return std::move(result_);
@@ -38,7 +39,7 @@ class CellRepeater {
     const bool is_higher_better = judged_.traits().better == experiment::Better::higher;
     const double lead_of_rival = is_higher_better ? rival_value - best_value : best_value - rival_value;
     if (lead_of_rival <= kLeastDifference * std::abs(best_value)) return std::move(result_);
-    result_.winner = rival.name;
+    result_.is_overtaken = true;
     for (NamedLongRun& cell : result_.cells) cell.changes_verdict = true;
     return std::move(result_);
   }
@@ -48,30 +49,26 @@ class CellRepeater {
   // estimated from the drift of these cells.
   double long_value_of(const SweepOption& option, const std::vector<std::uint64_t>& settings) {
     const std::set<std::uint64_t> repeated{settings.front(), settings[settings.size() / 2], settings.back()};
-    double short_sum = 0;
-    double long_sum = 0;
+    std::vector<FigureDrift> cells;
     for (const std::uint64_t setting : repeated) {
       const std::uint64_t cell = setting + option.cell;
       const double value = cell_candidate(judged_, cell).estimate.value;
       const FigureDrift drift = repeat(cell);
-      short_sum += value;
-      // Scale a positive value by its drift. Any other value cannot be scaled, so take that of the longer runs.
-      long_sum += value > 0 ? value * drift.factor() : drift.long_value;
+      // The drift is that of the first metric, for which another figure may stand in.
+      const double long_value = long_run_value(value, {&drift, 1});
+      cells.push_back({.path = drift.path, .short_value = value, .long_value = long_value});
     }
-    // The option's estimate covers all its settings. Scale it by the drift of the repeated ones.
-    if (short_sum > 0) return option.estimate.value * long_sum / short_sum;
-    // A figure of 0, such as no loss, cannot be scaled. Add the mean of the longer runs instead.
-    return option.estimate.value + long_sum / static_cast<double>(repeated.size());
+    return long_run_value(option.estimate.value, cells);
   }
 
   // Repeats a cell for longer, and adds it to the result. Returns the drift of the sweep's first metric.
   FigureDrift repeat(std::uint64_t cell) {
     const Sweep& sweep = judged_.sweep();
-    const std::string& path = judged_.layout().metrics().front().path;
+    const std::string& path = judged_.metrics().all().front().path;
     LongRunSubject subject{.name = std::to_string(cell),
                            .config = [&] { return sweep.config(cell); },
                            .first_trial = sweep.trial(cell * judged_.repetitions()),
-                           .layout = judged_.layout(),
+                           .metrics = judged_.metrics(),
                            .figures = {{path}}};
     for (std::uint64_t repetition = 0; repetition < judged_.repetitions(); ++repetition) {
       const std::uint64_t row = judged_.trial(cell, repetition).row;
@@ -94,10 +91,16 @@ bool SweepLongRuns::has_tested_warm_up() const {
   return !cells.empty() && std::ranges::all_of(cells, study::has_tested_warm_up, &NamedLongRun::run);
 }
 
-Ruling SweepLongRuns::revised(Ruling ruling) const {
-  for (const NamedLongRun& cell : cells)
-    if (cell.run != nullptr) ruling = cell.run->revised(ruling);
-  return ruling;
+double long_run_value(double value, std::span<const FigureDrift> cells) {
+  double short_sum = 0;
+  double long_sum = 0;
+  for (const FigureDrift& cell : cells) {
+    short_sum += cell.short_value;
+    long_sum += cell.long_value;
+  }
+  if (short_sum > 0) return value * long_sum / short_sum;
+  // A figure that is not positive, such as no loss, cannot be scaled. Add the mean shift instead.
+  return value + (long_sum - short_sum) / static_cast<double>(cells.size());
 }
 
 SweepLongRuns repeat_cells(const SweepTrials& judged, const SweepRanking* ranking, SearchRuns& runs) {

@@ -9,12 +9,15 @@ namespace stakemine::study {
 
 struct SweepLongRuns {
   std::vector<NamedLongRun> cells{};
-  std::string winner{};  ///< the name of the second option, if it overtakes the best one
+  std::size_t cells_of_best = 0;  ///< so many of the first cells belong to the best option
+  bool is_overtaken = false;      ///< whether the second option is better than the best one
 
   [[nodiscard]] bool has_tested_warm_up() const;
-  /// As LongRun::revised(), for the ruling on the best option.
-  [[nodiscard]] Ruling revised(Ruling ruling) const;
 };
+
+/// Estimates the figure of an option in the long run. \param value its estimate from the short runs of all its
+/// settings. \param cells the figure of some of these settings, in their short and in their longer runs.
+[[nodiscard]] double long_run_value(double value, std::span<const FigureDrift> cells);
 
 /// Repeats the two best options in their first, middle and last setting. Without a ranking, it repeats the cells with
 /// the lowest and the highest figure. Requires all trials.

@@ -20,42 +20,6 @@ std::vector<std::size_t> seed_axes(const Sweep& sweep) {
   return axes;
 }
 
-// Collects the runs of an option in these settings, and estimates its figure from them.
-SweepOption candidate_in(const SweepTrials& judged, std::uint64_t option, std::span<const std::uint64_t> settings) {
-  const Sweep& sweep = judged.sweep();
-  SweepOption candidate{.cell = option};
-  std::set<std::pair<std::uint64_t, std::uint64_t>> counted;  // the network and the seed of each run
-  std::vector<Observation> values;
-  for (const std::uint64_t setting : settings) {
-    const std::uint64_t cell = setting + option;
-    // Cells that differ only in their seeds are one network. The estimate pools the runs of each network separately.
-    const std::uint64_t network = network_of_cell(sweep, cell);
-    for (std::uint64_t repetition = 0; repetition < judged.repetitions(); ++repetition) {
-      const SweepTrials::Trial& trial = judged.trial(cell, repetition);
-      const std::uint64_t seed = sweep.trial(cell * judged.repetitions() + repetition).seed;
-      if (!trial.has_record) continue;
-      // Skip a run that is counted already. With an axis of seeds, two cells can have the same network and seed.
-      const bool is_new_run = counted.emplace(network, seed).second;
-      if (!is_new_run) continue;
-
-      candidate.failures.add(trial);
-      candidate.rows.push_back(trial.row);
-      if (trial.value) values.push_back({.value = *trial.value, .seed = seed, .run = trial.facts, .setting = network});
-      const bool may_gain_from_failure = trial.is_failed && judged.gains_from_loss();
-      if (!trial.value || may_gain_from_failure) ++candidate.missing;
-    }
-  }
-  const Estimator estimator{judged.traits().kind, range_of(judged.traits().unit)};
-  candidate.estimate = estimate_figure(estimator, values);
-  return candidate;
-}
-
-// By how much the first value is larger, as a share of the larger one.
-double relative_lead(double first, double second) {
-  if (first == second) return 0;
-  return (first - second) / std::max(std::abs(first), std::abs(second));
-}
-
 // Returns the share of an option's runs that have failed, and then the share that is `missing`.
 std::pair<double, double> defect_shares_of(const SweepOption& option) {
   const auto runs = static_cast<double>(option.failures.runs);
@@ -115,27 +79,54 @@ std::vector<std::string> exceptions_of(const SweepTrials& judged, const SweepRan
   return cells;
 }
 
-// Returns for each seed of the rival by what share the best option is better, or NaN if that option lacks the seed.
-std::vector<double> leads_under_each_seed(const FigureEstimate& best, const FigureEstimate& rival,
-                                          experiment::Better better) {
-  const double sign = better == experiment::Better::higher ? 1 : -1;
-  std::vector<double> leads;
-  for (const auto& [seed, rival_value] : rival.by_seed) {
-    const auto entry_of_best = best.by_seed.find(seed);
-    if (entry_of_best == best.by_seed.end()) {
-      leads.push_back(NAN);
-    } else {
-      leads.push_back(sign * relative_lead(entry_of_best->second, rival_value));
-    }
-  }
-  return leads;
-}
-
 }  // namespace
 
 std::uint64_t network_of_cell(const Sweep& sweep, std::uint64_t cell) {
   const std::uint64_t offset_by_seeds = cell_on_axes(sweep, cell, seed_axes(sweep));
   return cell - offset_by_seeds;
+}
+
+SweepOption candidate_in(const SweepTrials& judged, std::uint64_t option, std::span<const std::uint64_t> settings) {
+  const Sweep& sweep = judged.sweep();
+  SweepOption candidate{.cell = option};
+  std::set<std::pair<std::uint64_t, std::uint64_t>> counted;  // the network and the seed of each run
+  std::vector<Observation> values;
+  for (const std::uint64_t setting : settings) {
+    const std::uint64_t cell = setting + option;
+    // Cells that differ only in their seeds are one network. The estimate pools the runs of each network separately.
+    const std::uint64_t network = network_of_cell(sweep, cell);
+    for (std::uint64_t repetition = 0; repetition < judged.repetitions(); ++repetition) {
+      const SweepTrials::Trial& trial = judged.trial(cell, repetition);
+      const std::uint64_t seed = sweep.trial(cell * judged.repetitions() + repetition).seed;
+      if (!trial.has_record) continue;
+      // Skip a run that is counted already. With an axis of seeds, two cells can have the same network and seed.
+      const bool is_new_run = counted.emplace(network, seed).second;
+      if (!is_new_run) continue;
+
+      candidate.failures.add(trial);
+      candidate.rows.push_back(trial.row);
+      if (trial.value) values.push_back({.value = *trial.value, .seed = seed, .run = trial.facts, .setting = network});
+      const bool may_gain_from_failure = trial.is_failed && judged.gains_from_loss();
+      if (!trial.value || may_gain_from_failure) ++candidate.missing;
+    }
+  }
+  const Estimator estimator{judged.traits().kind, range_of(judged.traits().unit)};
+  candidate.estimate = estimate_figure(estimator, values);
+  return candidate;
+}
+
+double relative_lead(double first, double second) {
+  if (first == second) return 0;
+  return (first - second) / std::max(std::abs(first), std::abs(second));
+}
+
+std::vector<config::Override> changes_of_option(const Sweep& sweep, const SweepRanking& ranking,
+                                                const SweepOption& option) {
+  const std::vector<std::size_t> points = sweep.points(option.cell);
+  std::vector<config::Override> changes;
+  for (const std::size_t axis : ranking.axes)
+    std::ranges::copy(sweep.axes()[axis].points[points[axis]].changes, std::back_inserter(changes));
+  return changes;
 }
 
 SweepOption cell_candidate(const SweepTrials& judged, std::uint64_t cell) {
@@ -194,37 +185,6 @@ std::optional<SweepRanking> rank_options(const SweepTrials& judged) {
   // List no exceptions if an axis sets the seed, since an option may then win a single setting by chance.
   if (!varies_seed) ranking.exceptions = exceptions_of(judged, ranking, options);
   return ranking;
-}
-
-RankingCheck check_ranking(const SweepTrials& judged, const SweepRanking& ranking, const SweepTrials& fresh) {
-  using Reason = RankingCheck::Reason;
-  const std::vector<const SweepOption*> tested = ranking.to_confirm();
-  // Leave the ranking untested if the new trials are judged by another figure, which depends on their results.
-  const bool has_other_figure = fresh.path() != judged.path();
-  if (tested.empty() || has_other_figure) return {};
-
-  // Collect the runs under the new seeds. If only the best option is tested, `rival` is that option too.
-  const SweepOption best = candidate_in(fresh, tested.front()->cell, ranking.settings);
-  const SweepOption rival = candidate_in(fresh, tested.back()->cell, ranking.settings);
-  const SweepOption& best_in_sweep = ranking.best();
-  const bool lacks_runs = std::min(best.rows.size(), rival.rows.size()) < best_in_sweep.rows.size();
-  if (lacks_runs) return {};
-
-  // Judge by the failures first.
-  const bool fails_more_than_in_sweep = best.failures.failed > best_in_sweep.failures.failed;
-  if (fails_more_than_in_sweep) return {Ruling::refuted, Reason::own_failures, best.failures};
-  if (best.estimate.rests_on_one_seed()) return {Ruling::by_chance, Reason::one_seed};
-  const bool has_rival = tested.size() > 1;
-  if (!has_rival) {
-    const Ruling ruling = best.failures.failed > 0 ? Ruling::by_chance : Ruling::confirmed;
-    return {ruling, Reason::own_failures, best.failures};
-  }
-  if (rival.failures.failed > best.failures.failed) return {Ruling::confirmed, Reason::rival_failures, rival.failures};
-
-  // Then judge by the lead over the rival. Equal values are no lead.
-  if (best.estimate.value == rival.estimate.value) return {Ruling::refuted, Reason::lead};
-  const std::vector<double> leads = leads_under_each_seed(best.estimate, rival.estimate, judged.traits().better);
-  return {ruling_on(leads), Reason::lead};
 }
 
 }  // namespace stakemine::study

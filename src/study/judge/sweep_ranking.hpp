@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Ranks the values of a sweep's axes, and tests the best one on new seeds.
+/// Ranks the values of a sweep's axes.
 ///
 /// An *option* gives values to the axes that the designer of a network chooses, and a *setting* to the other axes. Each
 /// is identified by the first cell with its values. The sum of these two numbers is the cell that combines them.
@@ -30,6 +30,11 @@ struct SweepOption {
   RankPlace place = RankPlace::worse;
 };
 
+/// Whether a fault that has struck none of its runs might change the place of an option.
+[[nodiscard]] inline bool may_owe_place_to_rare_fault(const SweepOption& option) {
+  return option.place != RankPlace::set_aside && option.estimate.may_hide_rare_fault;
+}
+
 /// Returns the first of the cells that differ from this one only by an axis of seeds. It stands for all of them.
 [[nodiscard]] std::uint64_t network_of_cell(const Sweep& sweep, std::uint64_t cell);
 
@@ -57,18 +62,13 @@ struct SweepRanking {
 /// Returns nothing if the figure has no better direction, or if fewer than two options can be compared.
 [[nodiscard]] std::optional<SweepRanking> rank_options(const SweepTrials& judged);
 
-struct RankingCheck {
-  /// Names what has decided the ruling.
-  enum class Reason : std::uint8_t { none, own_failures, one_seed, rival_failures, lead };
-
-  Ruling ruling = Ruling::untested;
-  Reason reason = Reason::none;
-  FailedRuns failures{};  ///< those that the reason names
-};
-
-/// Rules whether the best option is still the best under new seeds. The ruling is `untested` if runs are missing, and
-/// `by_chance` if they are inconclusive. \param fresh the trials of SweepRanking::to_confirm() under these seeds.
-[[nodiscard]] RankingCheck check_ranking(const SweepTrials& judged, const SweepRanking& ranking,
-                                         const SweepTrials& fresh);
+/// Collects the runs of an option in these settings, and estimates its figure from them.
+[[nodiscard]] SweepOption candidate_in(const SweepTrials& judged, std::uint64_t option,
+                                       std::span<const std::uint64_t> settings);
+/// By how much the first value is larger, as a share of the larger one.
+[[nodiscard]] double relative_lead(double first, double second);
+/// The changes by which the axes of the options give this one its values.
+[[nodiscard]] std::vector<config::Override> changes_of_option(const Sweep& sweep, const SweepRanking& ranking,
+                                                              const SweepOption& option);
 
 }  // namespace stakemine::study

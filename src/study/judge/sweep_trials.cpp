@@ -82,11 +82,11 @@ double measured_work_of_trial(const SweepTrials::Trial& trial, const WorkMeasure
 
 }  // namespace
 
-SweepTrials::SweepTrials(const Sweep& sweep, RecordLayout layout, std::span<const TrialRecord> records)
+SweepTrials::SweepTrials(const Sweep& sweep, StudyMetrics metrics, std::span<const TrialRecord> records)
     : sweep_(&sweep),
-      layout_(std::move(layout)),
+      metrics_(std::move(metrics)),
       records_(records),
-      path_(layout_.metrics().front().path),
+      path_(metrics_.all().front().path),
       trials_(sweep.trial_count()) {
   // Choose the figure: the first metric, or the AUC if a constant answer does well by that metric.
   const bool needs_auc = read_records();
@@ -122,10 +122,10 @@ bool SweepTrials::read_records() {
       continue;
     }
     trial.judgement = view.judgement;
-    trial.first_metric = view.figure(path_);
+    trial.first_metric = view.metric(path_);
     trial.work = view.work;
     trial.facts = view.facts;
-    trial.is_failed = view.figure(kStopFigure) == 0.0;  // The run has not reached its "stop_when".
+    trial.is_failed = view.metric(kStopFigure) == 0.0;  // The run has not reached its "stop_when".
     has_judgement = true;
 
     // Test whether a constant answer (a guess) does well in this run. The run itself must be judged by its AUC. The
@@ -172,7 +172,7 @@ void SweepTrials::fail_cells_that_skip_work() {
   // Compare the useful work too, if losing work can improve the figure.
   if (!traits_.is_flattered()) return;
   // Tell implied_measures() if the runs must reach a "stop_when". A total then shows the lost work by itself.
-  const bool has_stop_metric = layout_.index_of(kStopFigure) < layout_.metrics().size();
+  const bool has_stop_metric = metrics_.index_of(kStopFigure) < metrics_.all().size();
   if (has_stop_metric) figures.push_back({kStopFigure});
   const ProblemSize size = problem_size_of_sweep(*sweep_, records_);
   for (const WorkMeasure& measure : implied_measures(figures, size)) fail_cells_with_little_work(measure);
@@ -212,7 +212,7 @@ void SweepTrials::fail_cells_with_little_work(const WorkMeasure& measure) {
     if (trial.is_failed) continue;
     const std::uint64_t cell = record.trial / repetitions();
     trial.shortfall = shortfall_of(mean_work[cell], most_work_of_group[group_of(cell)]);
-    trial.loses_too_much = trial.shortfall > kToleratedShortfall;
+    trial.loses_too_much = experiment::is_excessive_loss(trial.shortfall);
     trial.is_failed = trial.loses_too_much;
   }
 }

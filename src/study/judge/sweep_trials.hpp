@@ -28,10 +28,10 @@ class SweepTrials {
   };
 
   /// \param sweep, records must outlive this.
-  SweepTrials(const Sweep& sweep, RecordLayout layout, std::span<const TrialRecord> records);
+  SweepTrials(const Sweep& sweep, StudyMetrics metrics, std::span<const TrialRecord> records);
 
   [[nodiscard]] const Sweep& sweep() const { return *sweep_; }
-  [[nodiscard]] const RecordLayout& layout() const { return layout_; }
+  [[nodiscard]] const StudyMetrics& metrics() const { return metrics_; }
   /// The path of the figure by which the sweep is judged. It is the first metric, with two exceptions. It is the AUC if
   /// a constant answer (a *guess*) does well by that metric. It counts flop if that metric counts shards, and these
   /// hold different work.
@@ -44,7 +44,7 @@ class SweepTrials {
   [[nodiscard]] const Trial& trial(std::uint64_t cell, std::uint64_t repetition) const {
     return trials_[cell * repetitions() + repetition];
   }
-  [[nodiscard]] RunView run(std::uint64_t row) const { return layout_.view(records_[row]); }
+  [[nodiscard]] RunView run(std::uint64_t row) const { return metrics_.view(records_[row]); }
 
  private:
   /// Fills the trials from their records. Returns whether a constant answer does well by the first metric.
@@ -53,11 +53,11 @@ class SweepTrials {
   void use_flop_if_shards_differ();
   /// Marks the cells as failed that may owe a good figure to doing less work, or to not waiting for ratings.
   void fail_cells_that_skip_work();
-  /// Marks the trials of a cell as failed if it does over kToleratedShortfall less work than a comparable cell.
+  /// Marks the trials of a cell as failed if it does excessively less work than a comparable cell.
   void fail_cells_with_little_work(const WorkMeasure& measure);
 
   const Sweep* sweep_;
-  RecordLayout layout_;
+  StudyMetrics metrics_;
   std::span<const TrialRecord> records_;
   std::string path_;
   experiment::FigureTraits traits_;

@@ -18,7 +18,7 @@ RequirementSet doubted_requirements(const Goal& goal, const DesignCheck& check) 
   for (std::size_t i = 0; i < fresh.constraints.size(); ++i)
     if (fresh.constraints[i].ruling() != Ruling::confirmed) doubted.insert(i);
   // If a time limit was too tight for slower hardware, add those that fail there.
-  if (check.ruling != Ruling::no_margin) return doubted;
+  if (check.doubts.ruling != Ruling::no_margin) return doubted;
   const Sample slower = sample_of(goal, check.slower);
   for (std::size_t i = 0; i < slower.constraints.size(); ++i)
     if (!slower.constraints[i].holds) doubted.insert(i);

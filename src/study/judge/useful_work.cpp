@@ -93,14 +93,8 @@ const JudgedFigure* first_flattered_figure(std::span<const JudgedFigure> figures
 WorkMeasure::Basis basis_of_compared_work(std::span<const JudgedFigure> figures, experiment::LostWork effect,
                                           ProblemSize size) {
   using enum experiment::LostWork;
-  // Only a plan from before 0.12.0 sets `sizes_job`, for a speed-up or an efficiency. If it wants such a figure to be
-  // high, its jobs count as differing in size.
-  const auto lets_job_grow = [](const JudgedFigure& figure) {
-    return figure.traits.sizes_job && figure.wanted == experiment::Better::higher;
-  };
-  const bool has_varying_job = size == ProblemSize::varies || std::ranges::any_of(figures, lets_job_grow);
   // Jobs of different sizes can only be compared by shares. A figure of the user's (`unknown`) gets shares too.
-  if (has_varying_job || effect == flatters_share || effect == unknown) return WorkMeasure::Basis::assigned;
+  if (size == ProblemSize::varies || effect == flatters_share || effect == unknown) return WorkMeasure::Basis::assigned;
   // Compare single rounds if the figure is one of a round, or if the study judges the number of rounds itself.
   if (effect == flatters_round || has_judged_figure(figures, "rounds")) return WorkMeasure::Basis::round;
   return WorkMeasure::Basis::run;

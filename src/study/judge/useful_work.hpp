@@ -7,6 +7,7 @@
 
 #include "stakemine/config/axis.hpp"
 #include "stakemine/config/condition.hpp"
+#include "stakemine/experiment/judgement.hpp"
 
 #include "experiment/figures/figures.hpp"
 #include "study/runs/run_work.hpp"
@@ -19,9 +20,6 @@
 namespace stakemine::study {
 
 class Sweep;
-
-/// A design may do this share less useful work than the one that does most.
-inline constexpr double kToleratedShortfall = 0.1;
 
 /// Whether numbers of shards cannot be compared between these runs, because a shard is more work in some of them.
 [[nodiscard]] bool have_different_shards(std::span<const RunWork> runs);
@@ -49,7 +47,7 @@ struct WorkMeasure {
 /// A figure that a study judges by.
 struct JudgedFigure {
   std::string path;
-  std::size_t metric = 0;                                   ///< its index among the figures of append_work()
+  std::size_t metric = 0;                                   ///< its index among the study's metrics
   experiment::Better wanted = experiment::Better::neither;  ///< by the objective, or by the side of a limit
   experiment::FigureTraits traits = experiment::traits_of(path);
 };

@@ -4,56 +4,42 @@
 #include "study/runs/changes.hpp"
 
 #include <string>
-#include <utility>
 
 namespace stakemine::study {
-namespace {
 
-// Returns the number of the run in the journal. It is a hash of the hardware, the repetition and the design.
-std::uint64_t number_of_design_run(const WantedRuns& wanted, std::uint64_t repetition) {
-  return search_trial_number(mark_of(wanted.hardware) + std::to_string(repetition) +
-                             text_of_changes(wanted.design->changes));
+experiment::ExperimentConfig DesignRuns::config_of(const Design& design) const {
+  return with_speeds(sweep_->config_with(design.changes), speeds_);
 }
 
-// Returns a meter that stores the outcome of a run after its metrics.
-Meter meter_of_designs(DesignRuns::Measure measure) {
-  return [measure_metrics = std::move(measure)](const Trial&, const auto& config, const experiment::RunResult& result) {
-    StoredValues metrics = measure_metrics(result, config);
-    return with_outcome(RecordLayout::Kind::sizing, result.summary, std::move(metrics));
+RunRequest DesignRuns::request_for(const WantedRuns& wanted) const {
+  const auto make_config = [this, design = wanted.design, hardware = wanted.hardware] {
+    return on_hardware(config_of(*design), hardware, design->changes);
   };
-}
-
-// \param sweep and `wanted` must outlive the request.
-RunRequest request_for_design_runs(const Sweep& sweep, const WantedRuns& wanted) {
-  const auto make_config = [&sweep, &wanted] {
-    const std::vector<config::Override>& changes = wanted.design->changes;
-    return on_hardware(sweep.config_with(changes), wanted.hardware, changes);
-  };
-  RunRequest request{make_config};
-  for (std::uint64_t repetition = wanted.first; repetition < wanted.first + wanted.count; ++repetition) {
-    const Trial trial{.seed = sweep.first_seed() + repetition};
-    request.runs.push_back({number_of_design_run(wanted, repetition), trial});
+  RunRequest request{.config = make_config, .is_ahead = wanted.is_ahead};
+  const std::string mark = std::string{mark_of(wanted.hardware)} + mark_of(speeds_);
+  for (std::uint64_t repetition = wanted.seeds.first; repetition < wanted.seeds.end(); ++repetition) {
+    const Trial trial{.seed = sweep_->first_seed() + repetition};
+    request.runs.push_back({number_of_design_run(*wanted.design, repetition, mark), trial});
   }
   return request;
 }
 
-}  // namespace
-
-DesignRuns::DesignRuns(const Sweep& sweep, Journal& journal, Measure measure, StudyOptions options)
-    : sweep_(&sweep),
-      runs_({&journal, std::move(options), meter_of_designs(std::move(measure)), sweep.wanted_rounds()}) {}
-
-bool DesignRuns::fill(const RecordLayout& layout, std::span<const WantedRuns> wanted) {
+bool DesignRuns::fill(const StudyMetrics& metrics, std::span<const WantedRuns> wanted) const {
   std::vector<RunRequest> requests;
-  for (const WantedRuns& of_design : wanted) requests.push_back(request_for_design_runs(*sweep_, of_design));
-  const bool has_all = runs_.prepare(requests);
+  for (const WantedRuns& of_design : wanted) requests.push_back(request_for(of_design));
+  const bool has_all = runs_->prepare(requests);
   for (std::size_t i = 0; i < wanted.size(); ++i) {
+    if (wanted[i].is_ahead) continue;
     for (const auto& [number, trial] : requests[i].runs) {
-      const TrialRecord* const record = runs_.find(number);
-      if (record != nullptr) wanted[i].design->runs.push_back(layout.view(*record, trial.seed));
+      const TrialRecord* const record = runs_->find(number);
+      if (record != nullptr) wanted[i].design->runs.push_back(metrics.view(*record, trial.seed));
     }
   }
   return has_all;
+}
+
+std::uint64_t number_of_design_run(const Design& design, std::uint64_t repetition, const std::string& mark) {
+  return search_trial_number(mark + std::to_string(repetition) + text_of_changes(design.changes));
 }
 
 }  // namespace stakemine::study

@@ -1,45 +1,46 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The runs of a plan over a sweep file. They come from its journal, and those that it lacks are run and added.
+/// The runs of a plan. They come from its journal, and those that it lacks are run and added.
 #pragma once
 
-#include "study/judge/goal.hpp"
-#include "study/judge/time_limits.hpp"
+#include "study/judge/design_check.hpp"
 #include "study/runs/search_runs.hpp"
 
 #include <cstdint>
-#include <functional>
-#include <optional>
 #include <span>
-#include <vector>
 
 namespace stakemine::study {
 
 /// A design gets the runs of these repetitions.
 struct WantedRuns {
   Design* design = nullptr;
-  std::uint64_t first = 0;
-  std::uint64_t count = 1;
+  SeedRange seeds{};
   Hardware hardware = Hardware::as_described;
+  bool is_ahead = false;  ///< as in RunRequest; the design then gets no runs
 };
 
 class DesignRuns {
  public:
-  using Measure = std::function<std::vector<std::optional<double>>(const experiment::RunResult&,
-                                                                   const experiment::ExperimentConfig&)>;
+  /// \param sweep, runs must outlive this.
+  DesignRuns(const Sweep& sweep, SearchRuns& runs, Speeds speeds = Speeds::as_described)
+      : sweep_(&sweep), runs_(&runs), speeds_(speeds) {}
 
-  /// Only looks up these records. \param sweep must outlive this.
-  DesignRuns(const Sweep& sweep, std::span<const TrialRecord> records) : sweep_(&sweep), runs_(records) {}
-  /// Also runs what the journal lacks, or has as a failure. \param journal must outlive this. \param measure returns
-  /// the sweep's metrics; it is called from several threads at once.
-  DesignRuns(const Sweep& sweep, Journal& journal, Measure measure, StudyOptions options);
-
+  [[nodiscard]] const Sweep& sweep() const { return *sweep_; }
+  [[nodiscard]] SearchRuns& search_runs() const { return *runs_; }
+  [[nodiscard]] Speeds speeds() const { return speeds_; }
+  [[nodiscard]] experiment::ExperimentConfig config_of(const Design& design) const;
+  /// \param wanted its design must outlive the request.
+  [[nodiscard]] RunRequest request_for(const WantedRuns& wanted) const;
   /// Appends the runs to their designs. Returns false if some are missing; the others are appended all the same.
-  [[nodiscard]] bool fill(const RecordLayout& layout, std::span<const WantedRuns> wanted);
-  [[nodiscard]] SearchRuns& search_runs() { return runs_; }
+  [[nodiscard]] bool fill(const StudyMetrics& metrics, std::span<const WantedRuns> wanted) const;
 
  private:
   const Sweep* sweep_;
-  SearchRuns runs_;
+  SearchRuns* runs_;
+  Speeds speeds_;
 };
+
+/// The number of a run in the journal of a plan. \param mark names its hardware and its speeds.
+[[nodiscard]] std::uint64_t number_of_design_run(const Design& design, std::uint64_t repetition,
+                                                 const std::string& mark = {});
 
 }  // namespace stakemine::study

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/plan/sizing_search.hpp"
 
+#include "study/judge/next_best_designs.hpp"
 #include "study/judge/trade_offs.hpp"
 #include "study/plan/design_guide.hpp"
 #include "study/plan/design_space.hpp"
@@ -51,19 +52,14 @@ std::vector<DesignPoint> points_across(const DesignSpace& space, const DesignPoi
 
 // The standard error of the mean of a metric.
 double error_of_mean(const Design& design, std::size_t metric) {
-  const double mean = design.mean(metric).value_or(0);
-  const auto count = static_cast<double>(design.runs.size());
-  // Get one number for each run, such that their mean is `mean` even if the metric is a ratio.
+  // Get one number for each run, such that their mean is the estimate even if the metric is a ratio.
   const std::vector<double> values = linearised(design.kind(metric), design.observations(metric));
-  double squares = 0;
-  for (const double value : values) squares += std::pow(value - mean, 2);
-  const double variance = squares / (count - 1);
-  return std::sqrt(variance / count);
+  return statistics::standard_deviation(values).value_or(0) / std::sqrt(static_cast<double>(values.size()));
 }
 
 }  // namespace
 
-SearchResult SizingSearch::run(const std::optional<JudgeRules>& old_rules) && {
+SearchResult SizingSearch::run() && {
   try {
     explore();
     polish(goal_);
@@ -73,7 +69,7 @@ SearchResult SizingSearch::run(const std::optional<JudgeRules>& old_rules) && {
       polish(goal_);
     }
     result_.chosen = best(goal_);
-    if (is_met(goal_)) check(old_rules);
+    if (is_met(goal_) && task_->steps == PlanSteps::search_and_check) check();
     conclude();
   } catch (const RunsAreMissing&) {
     // Leave the result unfinished, with the best design so far.
@@ -287,23 +283,24 @@ void SizingSearch::try_other_limits() {
 }
 
 // Searches again with stricter limits, and returns the best design for them. Each limit that has failed the check
-// moves by the difference between the study's seeds and the new ones, plus `errors` standard errors.
+// moves by the difference between the study's seeds and the new ones, plus four standard errors.
 // \param stricter receives the moved limits, and keeps its other ones from earlier calls.
-std::optional<std::size_t> SizingSearch::with_more_slack(Goal& stricter, const DesignCheck& failed, double errors) {
+std::optional<std::size_t> SizingSearch::with_more_slack(Goal& stricter, const DesignCheck& failed) {
+  constexpr double kErrorsOfSlack = 4;
   // Read the design's figures twice: `failed` has its runs under new seeds, and `result_` those of the search.
   const std::optional<Criteria> on_new_seeds = criteria_of(goal_, failed.design);
   const std::optional<Criteria> on_old_seeds = criteria_of(goal_, result_.designs[failed.index]);
   if (!on_new_seeds || !on_old_seeds) return std::nullopt;
   const Sample sample = sample_of(goal_, failed.design);
   for (std::size_t i = 0; i < goal_.requirements.size(); ++i) {
-    // A Ruling is the outcome of a test, and a greater one is better. The whole design has `failed.ruling`.
-    const bool has_caused_failure = sample.constraints[i].ruling() <= failed.ruling;
+    // A Ruling is the outcome of a test, and a greater one is better. The whole design has the ruling of `failed`.
+    const bool has_caused_failure = sample.constraints[i].ruling() <= failed.doubts.ruling;
     if (!has_caused_failure) continue;
     const Requirement& requirement = goal_.requirements[i];
     const std::size_t criterion = i + 1;  // Criterion 0 is the objective.
     double slack = std::abs((*on_new_seeds)[criterion] - (*on_old_seeds)[criterion]);
     const bool is_on_useful_work = requirement.work.has_value();  // Such a requirement has no metric.
-    if (!is_on_useful_work) slack += errors * error_of_mean(failed.design, requirement.figure.metric);
+    if (!is_on_useful_work) slack += kErrorsOfSlack * error_of_mean(failed.design, requirement.figure.metric);
     // Move the limit from where the original goal has it, so that the shifts of several calls do not add up.
     const double shift = requirement.is_upper_limit() ? -slack : slack;
     stricter = stricter.with_limit(i, requirement.condition.limit + shift);
@@ -322,30 +319,20 @@ std::size_t SizingSearch::with_longer_limits(DesignPoint point) {
 }
 
 // Lets the judge test the chosen design on new seeds, and proposes a safer design after each test that fails.
-void SizingSearch::check(const std::optional<JudgeRules>& old_rules) {
-  constexpr std::uint64_t kMinSeeds = 3;
-  constexpr double kErrorsOfSlack = 4;
+void SizingSearch::check() {
   Goal stricter = goal_;
-  const auto config = [this](std::size_t index) { return sweep_->config_with(result_.designs[index].changes); };
-  const auto add_runs = [this](std::size_t, Design& design, SeedRange seeds, Hardware hardware) {
-    const WantedRuns wanted{.design = &design, .first = seeds.first, .count = seeds.count, .hardware = hardware};
-    return runs_->fill(goal_.layout, {&wanted, 1});
-  };
   const auto propose = [&](const DesignCheck& failed) -> std::optional<std::size_t> {
     // Lengthen the time limits if slower hardware has caused the failure. Otherwise tighten the goal.
     const bool has_slower_runs = !failed.slower.runs.empty();
     const bool fails_only_if_slower =
         has_slower_runs && ruling_on(sample_of(goal_, failed.design)) == Ruling::confirmed;
-    if (fails_only_if_slower || failed.ruling == Ruling::no_margin) return with_longer_limits(points_[failed.index]);
-    // An old journal has only the designs that its release proposed, with a slack of one standard error.
-    const double standard_errors = old_rules ? 1 : kErrorsOfSlack;
-    return with_more_slack(stricter, failed, standard_errors);
+    if (fails_only_if_slower || failed.doubts.ruling == Ruling::no_margin)
+      return with_longer_limits(points_[failed.index]);
+    return with_more_slack(stricter, failed);
   };
-  SearchRuns* const long_runs = varies_rounds(sweep_->axes()) ? nullptr : &runs_->search_runs();
-  const DesignTools tools{
-      .config = config, .fill = add_runs, .propose = propose, .old_rules = old_rules, .long_runs = long_runs};
-  const SeedRange new_seeds{.first = seeds_, .count = std::clamp(seeds_, kMinSeeds, kMaxNewSeeds)};
-  const bool has_all_runs = check_designs(goal_, new_seeds, tools, result_);
+  const DesignTools tools = tools_of_plan(*task_, result_);
+  NextBestDesigns successors{goal_, tools, result_, propose};
+  const bool has_all_runs = check_designs(goal_, tools, successors, result_);
   if (!has_all_runs) throw RunsAreMissing{};
 }
 
@@ -367,9 +354,8 @@ void SizingSearch::conclude() {
   result_.outcome = is_at_bound ? PlanOutcome::at_bound : PlanOutcome::found;
 }
 
-SearchResult search_designs(const Sweep& sweep, const Goal& goal, DesignRuns& runs,
-                            const std::optional<JudgeRules>& old_rules) {
-  return SizingSearch{sweep, goal, runs}.run(old_rules);
+SearchResult search_designs(const PlanTask& task) {
+  return SizingSearch{task}.run();
 }
 
 }  // namespace stakemine::study

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The search of `stakemine plan` for the best design of a sweep file. Its steps depend only on the file and on the
-/// results of runs, so that it can be followed again from its journal.
+/// The search of `stakemine plan` for the best design of a sweep file.
 ///
 ///  1. It runs designs that are spread over all axes, and then those that promise most (design_guide.hpp). When little
 ///     is promised, it tries the neighbouring choices of the best design. A design gets the first seed, and all seeds
@@ -15,14 +14,10 @@
 /// among the others, and the lower one is better.
 #pragma once
 
-#include "study/judge/design_check.hpp"
-#include "study/plan/design_runs.hpp"
+#include "study/plan/plan_search.hpp"
 
 namespace stakemine::study {
 
-/// The result is unfinished if `runs` lacks a run that the search needs.
-/// \param old_rules present for a journal from before 0.10.0, which is judged by the rules of its release.
-[[nodiscard]] SearchResult search_designs(const Sweep& sweep, const Goal& goal, DesignRuns& runs,
-                                          const std::optional<JudgeRules>& old_rules);
+[[nodiscard]] SearchResult search_designs(const PlanTask& task);
 
 }  // namespace stakemine::study

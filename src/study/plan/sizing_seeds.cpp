@@ -30,13 +30,13 @@ bool SizingSearch::was_tried(const DesignPoint& point) const {
 
 // Adds the wanted runs to their designs, or ends the search if some are missing.
 void SizingSearch::fill(const std::vector<WantedRuns>& wanted) {
-  const bool has_all_runs = runs_->fill(goal_.layout, wanted);
+  const bool has_all_runs = task_->runs.fill(goal_.metrics, wanted);
   if (!has_all_runs) throw RunsAreMissing{};
 }
 
 // Runs the other seeds of a design that has only its first.
 void SizingSearch::give_all_seeds(Design& design) {
-  fill({{.design = &design, .first = 1, .count = seeds_ - 1}});
+  fill({{.design = &design, .seeds = {.first = 1, .count = seeds_ - 1}}});
   design.has_all_seeds = true;
 }
 

@@ -5,31 +5,28 @@
 #include "study/judge/design_check.hpp"
 #include "study/judge/goal.hpp"
 #include "study/plan/design_guide.hpp"
-#include "study/plan/design_runs.hpp"
 #include "study/plan/design_space.hpp"
+#include "study/plan/plan_search.hpp"
 
 #include <cstddef>
 #include <cstdint>
-#include <exception>
 #include <optional>
 #include <vector>
 
 namespace stakemine::study {
 
-/// Ends a search that was interrupted, or that has reached the end of its journal.
-struct RunsAreMissing : std::exception {};
-
 class SizingSearch {
  public:
-  SizingSearch(const Sweep& sweep, const Goal& goal, DesignRuns& runs)
-      : sweep_(&sweep),
-        goal_(goal),
-        runs_(&runs),
-        seeds_(sweep.sweep_config().repetitions),
-        space_(sweep),
-        guide_(goal, space_) {}
+  /// \param task must outlive this.
+  explicit SizingSearch(const PlanTask& task)
+      : task_(&task),
+        sweep_(&task.runs.sweep()),
+        goal_(task.goal),
+        seeds_(sweep_->sweep_config().repetitions),
+        space_(*sweep_),
+        guide_(goal_, space_) {}
 
-  SearchResult run(const std::optional<JudgeRules>& old_rules) &&;
+  SearchResult run() &&;
 
  private:
   // The points that the guide proposes together.
@@ -64,14 +61,14 @@ class SizingSearch {
   void search_across_axes();
   void try_nearby_designs(const std::vector<Goal>& goals);
   void try_other_limits();
-  std::optional<std::size_t> with_more_slack(Goal& stricter, const DesignCheck& failed, double errors);
+  std::optional<std::size_t> with_more_slack(Goal& stricter, const DesignCheck& failed);
   std::size_t with_longer_limits(DesignPoint point);
-  void check(const std::optional<JudgeRules>& old_rules);
+  void check();
   void conclude();
 
+  const PlanTask* task_;
   const Sweep* sweep_;
   Goal goal_;
-  DesignRuns* runs_;
   std::uint64_t seeds_;
   DesignSpace space_;
   DesignGuide guide_;

@@ -41,6 +41,7 @@ experiment::ExperimentConfig Sweep::config_with(const std::vector<config::Overri
 }
 
 experiment::ExperimentConfig Sweep::read_with_changes(const std::vector<config::Override>& of_axes) const {
+  if (make_design_) return make_design_(of_axes);
   config::Value document = base_;
   for (const config::Override& change : of_axes) config::apply_override(document, change);
   if (config_.has_old_defaults) document = experiment::with_old_defaults(std::move(document));
@@ -112,8 +113,7 @@ void Sweep::add_goal_metrics() {
   };
 
   // Add the objective and the figures of the conditions.
-  const std::string objective = config_.least.value_or(config_.most.value_or(""));
-  add_metric(objective);
+  if (!config_.preferred_end) add_metric(config_.least.value_or(config_.most.value_or("")));
   for (const std::string& condition : config_.require.value_or(std::vector<std::string>{}))
     add_metric(config::figure_of_condition(condition));
 

@@ -11,11 +11,11 @@ namespace stakemine::study {
 /// cost.
 inline constexpr double kNotableLinkWait = 0.05, kTurnsOnSharedLink = 100;
 
-/// Counts the assigned and the useful work of a run. A journal stores these numbers after the run's other values.
+/// Counts the assigned and the useful work of a run.
 struct RunWork {
   double useful = 0, assigned = 0, rounds = 0, lost_share = 0;  ///< the first two count shards
   bool is_decided_by_start = false;
-  /// [figures] or empty: the lost share of the region that each figure is about.
+  /// [metrics] or empty: the lost share of the region that each metric is about.
   std::vector<std::optional<double>> lost_in_region{};
   double useful_flop = 0, useful_flop_rate = 0;  ///< 0 before 0.7.0
   double lost_work_share = 0;                    ///< 0 if it is unknown; a journal has it among the key figures

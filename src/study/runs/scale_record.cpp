@@ -3,91 +3,79 @@
 
 #include "experiment/config/stop_condition.hpp"
 #include "experiment/summary/coordinator_load.hpp"
-#include "experiment/summary/equal_miners.hpp"
 #include "experiment/summary/key_figures.hpp"
 #include "experiment/summary/lost_work.hpp"
 #include "study/runs/round_trip.hpp"
-#include "study/runs/run_view.hpp"
-#include "study/runs/search_trials.hpp"
 
 #include <algorithm>
-#include <map>
+#include <cmath>
+#include <utility>
 
 namespace stakemine::study {
 namespace {
 
-// The indices of the values in a record, after those of ScaleMeasure. A figure that only tables show needs no index:
-// ScaleStudy::figures() stores it by name.
-enum ProbeValue : std::size_t {
-  kProbeOutcome = kScaleMeasures,
-  kProbeTime,
-  kProbeWork,
-  kProbeDecisions,
-  kProbeLostShare,  // The journals of 0.3.0 and 0.4.0 end before this one.
-  kProbeRoundTime,
-  kProbeCost,
-  kProbeMeasure,
-  kProbeQuality,
-  kProbeDecidedByStart,
-  kProbeCommittedShare,  // the useful shards, as a share of those that were not lost
-  kProbeUsefulRate,
-  kProbePayMoved,
-  kProbeUntimed,
-  kProbeRounds,  // The journals of 0.6.0 end before this one.
-  kProbeUsefulShards,
-  kProbeUsefulFlop,
-  kProbeTargetTime,
-  kProbeTargetRounds,
-  kProbeTargetFigure,
-  kProbeSharedLink,
-  kProbeWaits,
-  kProbeEfficiency = kProbeWaits + kProbeWaitColumns.size(),  // The journals of 0.7.0 end before this one.
-  kProbeStepTime,
-  kProbeRetries,  // The journals of 0.10.0 end before this one.
-  kProbeCoordinatorUse,
-  kProbeIdleGroup,  // The journals of 0.13.0 end before this one.
-  kProbeRoundTrip,  // The journals of 0.14.0 end before this one.
-  kProbeFetch,
-  kProbeExchange,
-  kProbeEnd
-};
+// Stores the figures of kScaleMeasures.
+void store_scale_measures(const experiment::ExperimentConfig& config, const experiment::RunResult& result,
+                          Figures& figures) {
+  const experiment::Summary& summary = result.summary;
+  const auto rounds = static_cast<double>(summary.rounds);
+  const auto mean_of_rounds = [&](const char* column) { return result.totals[column].sum.value() / rounds; };
+  store_figure(figures, "round_time_s", experiment::round_s(summary).value_or(NAN));
+  store_figure(figures, "shards", static_cast<double>(summary.work_total) / rounds);
+  store_figure(figures, "messages", static_cast<double>(summary.messages) / rounds);
+  store_figure(figures, "bytes", summary.huge_bytes.value_or(static_cast<double>(summary.bytes)) / rounds);
+  store_figure(figures, "participants", mean_of_rounds("participants"));
 
-// Sets the last value of the target's figure, and when the run reached the target. The study's target accuracy takes
+  const double compute_s = mean_of_rounds("last_compute_s");
+  const double transfer_s = mean_of_rounds("last_transfer_s");
+  store_figure(figures, "compute_s", compute_s);
+  store_figure(figures, "transfer_s", transfer_s);
+  store_figure(figures, "hub_s", std::max(0.0, mean_of_rounds("duration_s") - compute_s - transfer_s));
+
+  double busier_direction = 0;
+  if (summary.hub) {
+    store_figure(figures, "hub_utilisation_to_nodes", summary.hub->utilisation_to_nodes);
+    store_figure(figures, "hub_utilisation_to_hub", summary.hub->utilisation_to_hub);
+    busier_direction = std::max(summary.hub->utilisation_to_nodes, summary.hub->utilisation_to_hub);
+  }
+  if (!summary.speed_up) return;
+  const double speed_up = *summary.speed_up;
+  const double median_flops = experiment::median_miner_flops(config, result.miners);
+  store_figure(figures, "speed_up", speed_up);
+  store_figure(figures, "work_flop", speed_up * (summary.virtual_time_s / rounds) * median_flops);
+  store_figure(figures, "efficiency", speed_up / static_cast<double>(summary.miners));
+  if (busier_direction > 0) store_figure(figures, "hub_limit_speed_up", speed_up / busier_direction);
+}
+
+// Stores the last value of the target's figure, and when the run reached the target. The study's target accuracy takes
 // precedence over the config's `stop_when`.
-void set_probe_target_values(const experiment::RunResult& result, const ScaleStudy& study,
-                             std::vector<std::optional<double>>& values) {
+void store_target_figures(const experiment::RunResult& result, const ScaleStudy& study, Figures& figures) {
   const experiment::Summary& summary = result.summary;
   if (const std::optional<double> accuracy = study.options().target_accuracy) {
-    values[kProbeTargetFigure] = summary.test_accuracy;
+    store_figure(figures, probe_figure::kTargetFigure, summary.test_accuracy);
     const protocol::AccuracyRecord* const reached = result.totals.first_with_accuracy(*accuracy);
     if (reached == nullptr) return;  // The run has missed the target.
-    values[kProbeTargetTime] = reached->virtual_time_s;
-    for (const experiment::RoundRecord& round : result.rounds) {
-      const bool ends_at_that_time = round["virtual_time_s"] == reached->virtual_time_s;
-      if (ends_at_that_time) values[kProbeTargetRounds] = static_cast<double>(round.round);
-    }
+    std::optional<double> rounds;
+    for (const experiment::RoundRecord& round : result.rounds)
+      if (round["virtual_time_s"] == reached->virtual_time_s) rounds = static_cast<double>(round.round);
+    store_figure(figures, "time_to_target_s", reached->virtual_time_s);
+    store_figure(figures, "rounds_to_target", rounds);
   } else if (summary.stop_when && target_of(study)) {
-    values[kProbeTargetFigure] = summary.stop_when->value;
+    store_figure(figures, probe_figure::kTargetFigure, summary.stop_when->value);
     // The time and the round are nested optionals, which value_or() flattens.
-    values[kProbeTargetTime] = summary.stop_when->time_s.value_or(std::nullopt);
-    values[kProbeTargetRounds] = summary.stop_when->round.value_or(std::nullopt);
+    store_figure(figures, "time_to_target_s", summary.stop_when->time_s.value_or(std::nullopt));
+    store_figure(figures, "rounds_to_target", summary.stop_when->round.value_or(std::nullopt));
   }
 }
 
-// Sets the mean time of a round for each kind of wait.
-void set_probe_wait_values(const experiment::WaitReport& waits, double rounds,
-                           std::vector<std::optional<double>>& values) {
-  values[kProbeRetries] = waits.retry_s / rounds;
-  values[kProbeFetch] = waits.fetch_s / rounds;
-  values[kProbeExchange] = waits.exchange_s / rounds;
-  // Fill the values of kProbeWaitColumns in their order: first `times_s`, and then the last two columns.
-  std::size_t index = kProbeWaits;
-  for (const double time_s : waits.times_s) {
-    values[index] = time_s / rounds;
-    ++index;
-  }
-  values[index] = waits.absent_s / rounds;
-  values[index + 1] = waits.hub_s / rounds;
+// Stores the mean time of a round for each kind of wait.
+void store_wait_figures(const experiment::WaitReport& waits, double rounds, Figures& figures) {
+  std::vector<double> times_s(waits.times_s.begin(), waits.times_s.end());
+  times_s.insert(times_s.end(), {waits.absent_s, waits.hub_s});
+  for (std::size_t i = 0; i < times_s.size(); ++i) store_figure(figures, kProbeWaitColumns.at(i), times_s[i] / rounds);
+  store_figure(figures, "wait_retry_s", waits.retry_s / rounds);
+  store_figure(figures, "wait_fetch_s", waits.fetch_s / rounds);
+  store_figure(figures, "wait_exchange_s", waits.exchange_s / rounds);
 }
 
 // Counts the changes of the model, the committed rounds and the ratings that arrived in time.
@@ -112,24 +100,13 @@ std::optional<double> largest_idle_group(const experiment::MinerTable& miners) {
   return static_cast<double>(largest - sizes.begin());
 }
 
-// Maps the name of a column of scale.csv to the index of its value in a record.
-std::map<std::string_view, std::size_t> indices_of_scale_columns() {
-  std::map<std::string_view, std::size_t> indices{{"rounds", kProbeRounds},
-                                                  {"virtual_time_s", kProbeTime},
-                                                  {"time_to_target_s", kProbeTargetTime},
-                                                  {"rounds_to_target", kProbeTargetRounds},
-                                                  {"lost_share", kProbeLostShare},
-                                                  {"useful_shards", kProbeUsefulShards},
-                                                  {"useful_flop", kProbeUsefulFlop},
-                                                  {"parallel_efficiency", kProbeEfficiency},
-                                                  {"step_time_s", kProbeStepTime},
-                                                  {"wait_retry_s", kProbeRetries},
-                                                  {"wait_fetch_s", kProbeFetch},
-                                                  {"wait_exchange_s", kProbeExchange},
-                                                  {"coordinator/utilisation", kProbeCoordinatorUse}};
-  for (std::size_t i = 0; i < kScaleMeasures; ++i) indices[scale_measure_names()[i]] = i;
-  for (std::size_t i = 0; i < kProbeWaitColumns.size(); ++i) indices[kProbeWaitColumns[i]] = kProbeWaits + i;
-  return indices;
+// Returns the name under which a record has a column of scale.csv. All studies store four of them.
+std::string_view stored_name_of_column(std::string_view column) {
+  if (column == "rounds") return common_figure::kRounds;
+  if (column == "lost_share") return common_figure::kLostShare;
+  if (column == "useful_shards") return common_figure::kUseful;
+  if (column == "useful_flop") return common_figure::kUsefulFlop;
+  return column;
 }
 
 }  // namespace
@@ -144,61 +121,58 @@ std::optional<config::Condition> target_of(const ScaleStudy& study) {
 
 std::optional<Probe> probe_of(const TrialRecord& record) {
   if (!record.failure.empty() || !has_probe_values(record)) return std::nullopt;
-  std::vector<std::optional<double>> values = record.values;
-  values.resize(kProbeEnd);  // The values that an older journal lacks are absent.
-  const auto value = [&](std::size_t index) { return values[index].value_or(0); };
-  const auto measure = [&](ScaleMeasure name) { return values[static_cast<std::size_t>(name)]; };
-
-  // Find the useful work. Records up to 0.6.0 include uncommitted work in kProbeWork; only they lack kProbeRounds.
-  const bool stores_useful_work = values[kProbeRounds].has_value();
-  const double committed_share = values[kProbeCommittedShare].value_or(1);
-  const double useful_work = value(kProbeWork) * (stores_useful_work ? 1 : committed_share);
+  const auto value = [&](std::string_view name) { return record.figure(name).value_or(0); };
+  const StoredJudgement judgement = judgement_of(record);
+  const double lost_share = judgement.lost_share.value_or(0);
 
   // The loss is the missing share, plus the part of the rest that no rating has covered.
   const std::optional<double> lost_work_share = named_value(record.key_figures, "lost_work_share");
-  const double missing_share = std::max(value(kProbeLostShare), lost_work_share.value_or(0));
+  const double missing_share = std::max(lost_share, lost_work_share.value_or(0));
   const double missed_ratings = named_value(record.key_figures, experiment::kMissedRatingsPath).value_or(0);
   const double unrated_share = (1 - missing_share) * missed_ratings;
   const double loss = missed_ratings == 1 ? 1 : missing_share + unrated_share;  // A total loss must be exactly 1.
 
-  const double to_nodes = measure(ScaleMeasure::hub_utilisation_to_nodes).value_or(0);
-  const double to_hub = measure(ScaleMeasure::hub_utilisation_to_hub).value_or(0);
-  const double hub_utilisation = std::max({value(kProbeCoordinatorUse), to_nodes, to_hub});
+  const double hub_utilisation =
+      std::max({value("coordinator/utilisation"), value("hub_utilisation_to_nodes"), value("hub_utilisation_to_hub")});
+  std::optional<double> round_s = record.figure("round_time_s");
+  if (round_s && std::isnan(*round_s)) round_s.reset();  // The run has no round.
+  FigureValues waits_s;
+  for (const char* column : kProbeWaitColumns) waits_s.push_back(record.figure(column));
 
-  return Probe{.outcome = stored_outcome(values[kProbeOutcome]),
-               .time_s = value(kProbeTime),
-               .speed_up = measure(ScaleMeasure::speed_up),
-               .work = useful_work,
-               .decisions = value(kProbeDecisions),
-               .lost_share = value(kProbeLostShare),
+  return Probe{.outcome = judgement.outcome,
+               .time_s = value("virtual_time_s"),
+               .speed_up = record.figure("speed_up"),
+               .work = value(probe_figure::kWork),
+               .decisions = value(probe_figure::kDecisions),
+               .lost_share = lost_share,
                .loss = loss,
-               .round_s = values[kProbeRoundTime],
-               .cost = values[kProbeCost],
-               .measure = stored_measure(value(kProbeMeasure)),
-               .quality = values[kProbeQuality],
-               .is_decided_by_start = values[kProbeDecidedByStart] == 1.0,
-               .useful_share = (1 - loss) * committed_share,
-               .useful_rate = values[kProbeUsefulRate],
-               .shards = measure(ScaleMeasure::shards).value_or(0),
-               .messages = measure(ScaleMeasure::messages).value_or(0),
-               .pay_moved = values[kProbePayMoved],
-               .has_untimed_messages = values[kProbeUntimed] == 1.0,
+               .round_s = round_s,
+               .cost = record.figure(probe_figure::kCost),
+               .measure = judgement.measure,
+               .quality = judgement.value,
+               .is_decided_by_start = has_flag(record, common_figure::kDecidedByStart),
+               .useful_share = (1 - loss) * record.figure(probe_figure::kCommittedShare).value_or(1),
+               .useful_rate = record.figure(probe_figure::kUsefulRate),
+               .shards = value("shards"),
+               .messages = value("messages"),
+               .pay_moved = record.figure(probe_figure::kPayMoved),
+               .has_untimed_messages = has_flag(record, probe_figure::kUntimed),
                .key_figures = record.key_figures,
-               .rounds = values[kProbeRounds],
-               .useful_shards = values[kProbeUsefulShards],
-               .useful_flop = values[kProbeUsefulFlop],
-               .time_to_target_s = values[kProbeTargetTime],
-               .rounds_to_target = values[kProbeTargetRounds],
-               .target_figure = values[kProbeTargetFigure],
-               .shares_a_link = values[kProbeSharedLink] == 1.0,
-               .waits_s = {values.begin() + kProbeWaits, values.begin() + kProbeEfficiency},
-               .parallel_efficiency = values[kProbeEfficiency],
-               .participants = measure(ScaleMeasure::participants),
+               .rounds = record.figure(common_figure::kRounds),
+               .useful_shards = record.figure(common_figure::kUseful),
+               .useful_flop = record.figure(common_figure::kUsefulFlop),
+               .time_to_target_s = record.figure("time_to_target_s"),
+               .rounds_to_target = record.figure("rounds_to_target"),
+               .target_figure = record.figure(probe_figure::kTargetFigure),
+               .shares_a_link = has_flag(record, common_figure::kSharesLink),
+               .waits_s = std::move(waits_s),
+               .parallel_efficiency = record.figure("parallel_efficiency"),
+               .participants = record.figure("participants"),
                .facts = facts_of(record),
                .lost_work_share = lost_work_share,
-               .idle_group = values[kProbeIdleGroup],
+               .idle_group = record.figure(probe_figure::kIdleGroup),
                .missed_ratings = missed_ratings,
-               .round_trip_s = value(kProbeRoundTrip),
+               .round_trip_s = value(probe_figure::kRoundTrip),
                .hub_utilisation = hub_utilisation,
                .trial = record.trial};
 }
@@ -210,56 +184,41 @@ double Probe::wait_s(std::string_view column) const {
 }
 
 std::optional<double> scale_figure(const TrialRecord& record, std::string_view name) {
-  static const std::map<std::string_view, std::size_t> kIndices = indices_of_scale_columns();
-  if (const auto found = kIndices.find(name); found != kIndices.end()) {
-    const std::size_t index = found->second;
-    return index < record.values.size() ? record.values[index] : std::nullopt;
-  }
-  // All other figures are stored by name.
-  if (const std::optional<double> figure = named_value(record.figures, name)) return figure;
+  if (const std::optional<double> figure = record.figure(stored_name_of_column(name))) return figure;
   return named_value(record.key_figures, name);
 }
 
-void append_probe_values(const experiment::ExperimentConfig& config, const experiment::RunResult& result,
-                         const ScaleStudy& study, std::vector<std::optional<double>>& values) {
+Figures measure_scale_run(const ScaleStudy& study, const experiment::ExperimentConfig& config,
+                          const experiment::RunResult& result) {
+  using namespace probe_figure;
   const experiment::Summary& summary = result.summary;
   const auto rounds = static_cast<double>(summary.rounds);
+  Figures figures;
+  store_scale_measures(config, result, figures);
+  store_target_figures(result, study, figures);
+  if (summary.waits) store_wait_figures(*summary.waits, rounds, figures);
+  store_figure(figures, "virtual_time_s", summary.virtual_time_s);
+  store_figure(figures, "parallel_efficiency", summary.parallel_efficiency);
+  store_figure(figures, "step_time_s", summary.step_time_s);
+  if (summary.coordinator) store_figure(figures, "coordinator/utilisation", summary.coordinator->utilisation);
+
   const double kept_shards = experiment::ended_shards(summary) - result.totals["lost_shards"].sum.value();
   const RunWork work = work_of(summary);
   const double flop_or_shards = work.useful_flop > 0 ? work.useful_flop : work.useful;
-  const experiment::Judgement judgement = experiment::judge(summary);
-
-  values.resize(kProbeEnd);
-  values[kProbeOutcome] = static_cast<int>(judgement.outcome);
-  values[kProbeTime] = summary.virtual_time_s;
-  values[kProbeWork] = flop_or_shards / rounds;
-  values[kProbeDecisions] = count_probe_decisions(summary);
-  values[kProbeLostShare] = experiment::lost_share(summary);
-  values[kProbeRoundTime] = experiment::round_s(summary);
-  if (study.options().cost) values[kProbeCost] = study.options().cost(summary);
-  values[kProbeMeasure] = static_cast<int>(judgement.measure);
-  values[kProbeQuality] = judgement.value;
-  values[kProbeDecidedByStart] = is_decided_by_start(result) ? 1 : 0;
-  values[kProbePayMoved] = experiment::moved_from_stake(result.miners, result.miners.reward);
-  values[kProbeUntimed] = experiment::has_untimed_messages(summary) ? 1 : 0;
-  if (kept_shards > 0) values[kProbeCommittedShare] = work.useful / kept_shards;
-  if (summary.virtual_time_s > 0) values[kProbeUsefulRate] = work.useful / summary.virtual_time_s;
-  values[kProbeRounds] = rounds;
-  values[kProbeUsefulShards] = work.useful;
-  values[kProbeUsefulFlop] = work.useful_flop;
-  values[kProbeSharedLink] = experiment::shares_a_link(summary) ? 1 : 0;
-  values[kProbeEfficiency] = summary.parallel_efficiency;
-  values[kProbeStepTime] = summary.step_time_s;
-  values[kProbeIdleGroup] = largest_idle_group(result.miners);
-  values[kProbeRoundTrip] = longest_round_trip_s(config, result.miners);
-  set_probe_target_values(result, study, values);
-  if (summary.coordinator) values[kProbeCoordinatorUse] = summary.coordinator->utilisation;
-  if (summary.waits) set_probe_wait_values(*summary.waits, rounds, values);
+  store_figure(figures, kWork, flop_or_shards / rounds);
+  store_figure(figures, kDecisions, count_probe_decisions(summary));
+  if (study.options().cost) store_figure(figures, kCost, study.options().cost(summary));
+  if (kept_shards > 0) store_figure(figures, kCommittedShare, work.useful / kept_shards);
+  if (summary.virtual_time_s > 0) store_figure(figures, kUsefulRate, work.useful / summary.virtual_time_s);
+  store_figure(figures, kPayMoved, experiment::moved_from_stake(result.miners, result.miners.reward));
+  if (experiment::has_untimed_messages(summary)) store_figure(figures, kUntimed, 1);
+  store_figure(figures, kIdleGroup, largest_idle_group(result.miners));
+  store_figure(figures, kRoundTrip, longest_round_trip_s(config, result.miners));
+  return figures;
 }
 
 bool has_probe_values(const TrialRecord& record) {
-  // Every release since 0.3.0 stores the values before kProbeLostShare.
-  return record.values.size() >= kProbeLostShare;
+  return record.figure(probe_figure::kWork).has_value();
 }
 
 }  // namespace stakemine::study

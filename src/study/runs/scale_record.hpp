@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Writes and reads the values that the journal of a scaling study has for each run.
+/// Writes and reads the figures that the journal of a scaling study has for each run.
 #pragma once
 
 #include "stakemine/experiment/judgement.hpp"
 #include "stakemine/study/scale.hpp"
 
-#include "study/runs/run_facts.hpp"
+#include "study/runs/common_figures.hpp"
 
 #include <algorithm>
 #include <array>
@@ -66,11 +66,25 @@ struct Probe {
 /// the time to reach it. Absent if it has none.
 [[nodiscard]] std::optional<config::Condition> target_of(const ScaleStudy& study);
 
-/// The values that a trial stores for the search, behind those of ScaleMeasure.
-void append_probe_values(const experiment::ExperimentConfig& config, const experiment::RunResult& result,
-                         const ScaleStudy& study, std::vector<std::optional<double>>& values);
+/// The names of the figures that only the search of `scale` reads.
+namespace probe_figure {
+inline constexpr const char* kWork = "/work";
+inline constexpr const char* kDecisions = "/decisions";
+inline constexpr const char* kCost = "/cost";
+inline constexpr const char* kCommittedShare = "/committed_share";  ///< of the shards that were not lost
+inline constexpr const char* kUsefulRate = "/useful_rate";
+inline constexpr const char* kPayMoved = "/pay_moved";
+inline constexpr const char* kUntimed = "/untimed_messages";
+inline constexpr const char* kTargetFigure = "/target_figure";
+inline constexpr const char* kIdleGroup = "/idle_group";
+inline constexpr const char* kRoundTrip = "/round_trip_s";
+}  // namespace probe_figure
 
-/// Whether a record has the values of append_probe_values().
+/// Returns the figures of scale.csv by the names of their columns, and those of the search.
+[[nodiscard]] Figures measure_scale_run(const ScaleStudy& study, const experiment::ExperimentConfig& config,
+                                        const experiment::RunResult& result);
+
+/// Whether a record has the figures of the search. Those of 0.1.0 and 0.2.0 have none.
 [[nodiscard]] bool has_probe_values(const TrialRecord& record);
 
 /// Reads the figures of a probe. Absent if the record lacks them, or its run has failed.

@@ -25,9 +25,8 @@ class SearchRuns::Batch final : public Study, public TrialObserver {
   [[nodiscard]] experiment::ExperimentConfig config(std::uint64_t cell) const override {
     return requests_[cell].config();
   }
-  [[nodiscard]] std::vector<std::optional<double>> measure(const Trial& trial,
-                                                           const experiment::ExperimentConfig& config,
-                                                           const experiment::RunResult& result) const override {
+  [[nodiscard]] Figures measure(const Trial& trial, const experiment::ExperimentConfig& config,
+                                const experiment::RunResult& result) const override {
     const RunRequest::Run& run = requests_[trial.cell].runs[trial.repetition];
     return runs_.simulator_.measure(run.trial, config, result);
   }

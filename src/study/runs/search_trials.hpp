@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Numbers the runs of a search, and keeps their judgements in a journal. `plan` and `scale` both use it.
+/// Numbers the runs of a search, and runs one of its steps. `plan` and `scale` both use it.
 #pragma once
 
 #include "stakemine/core/digest.hpp"
@@ -22,20 +22,6 @@ namespace stakemine::study {
   constexpr std::uint64_t kSearchBit = std::uint64_t{1} << 62U;
   const std::uint64_t hash_of_62_bits = hash_text(description) >> 2U;
   return kSearchBit | hash_of_62_bits;
-}
-
-/// Reads a value of a journal as an enumerator. A value that is missing or out of range gives `last`.
-template <class Enum>
-[[nodiscard]] Enum stored_enumerator(std::optional<double> code, Enum last) {
-  const bool is_valid = code && *code >= 0 && *code <= static_cast<int>(last);
-  if (!is_valid) return last;
-  return static_cast<Enum>(static_cast<int>(*code));
-}
-[[nodiscard]] inline experiment::Outcome stored_outcome(std::optional<double> code) {
-  return stored_enumerator(code, experiment::Outcome::completed);
-}
-[[nodiscard]] inline experiment::Measure stored_measure(std::optional<double> code) {
-  return stored_enumerator(code, experiment::Measure::rmse);
 }
 
 /// As check_cells(), but it refuses nothing. If a cell is invalid or too large, the runs take place one at a time, and

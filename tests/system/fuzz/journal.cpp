@@ -4,6 +4,7 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/versions.hpp"
 
 #include "system/fuzz/memory_file.hpp"
 #include "system/fuzz/targets.hpp"
@@ -27,9 +28,9 @@ void read(Bytes bytes) {
 }
 
 // Adds a valid checksum to each line, since other lines are ignored.
-std::string sealed(std::string_view text) {
-  constexpr std::string_view kFirst = "stakemine-trials 2 fuzz";
-  std::string journal = fmt::format("{} {:016x}\n", kFirst, hash_text(kFirst));
+std::string sealed(std::string_view text, std::uint64_t format) {
+  const std::string first = fmt::format("stakemine-trials {} fuzz", format);
+  std::string journal = fmt::format("{} {:016x}\n", first, hash_text(first));
   while (!text.empty()) {
     const std::size_t end = std::min(text.find('\n'), text.size());
     const std::string_view line = text.substr(0, end);
@@ -43,7 +44,10 @@ std::string sealed(std::string_view text) {
 
 void journal(Bytes bytes) {
   read(bytes);
-  const std::string text = sealed({reinterpret_cast<const char*>(bytes.data()), bytes.size()});
+  const std::string_view lines{reinterpret_cast<const char*>(bytes.data()), bytes.size()};
+  const std::string old_text = sealed(lines, 2);
+  read({reinterpret_cast<const std::uint8_t*>(old_text.data()), old_text.size()});
+  const std::string text = sealed(lines, format_version(StoredFormat::journal));
   const MemoryFile file{{reinterpret_cast<const std::uint8_t*>(text.data()), text.size()}};
   std::vector<study::TrialRecord> kept;
   {
@@ -55,7 +59,7 @@ void journal(Bytes bytes) {
   STAKEMINE_ASSERT(again.size() == kept.size(), "as many trials as before");
   for (std::size_t i = 0; i < kept.size(); ++i)
     STAKEMINE_ASSERT(again[i].trial == kept[i].trial && again[i].digest == kept[i].digest &&
-                         again[i].values.size() == kept[i].values.size() &&
+                         again[i].figures.size() == kept[i].figures.size() &&
                          again[i].failure.size() == kept[i].failure.size(),
                      "a record that comes back differently");
 }

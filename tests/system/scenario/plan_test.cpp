@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs `plan` like a user, on networks whose round times follow from a formula.
-#include "stakemine/study/journal.hpp"
 
 #include "support/program.hpp"
 
@@ -162,29 +161,6 @@ TEST_F(Plan, ContinuesAfterAKillWithTheSameResult) {
   const auto lines = [&](const char* journal) { return std::ranges::count(read_file(path(journal)), '\n'); };
   EXPECT_EQ(lines("p/trials.journal"), lines("whole/trials.journal"));
   EXPECT_EQ(run_program({"diff", path("p").string(), path("whole").string()}).status, 0);
-}
-
-TEST_F(Plan, ReadsAJournalWhoseLinesHaveOnlyTheFigure) {
-  const json found = search(least_servers());
-  const std::string table = read_file(path("p/plan.csv"));
-  const study::StoredTrials stored = study::Journal::read(path("p/trials.journal"));
-  std::filesystem::remove(path("p/trials.journal"));
-  {
-    study::Journal journal = study::Journal::begin(path("p/trials.journal"), join_hashes(stored.identity));
-    for (study::TrialRecord record : stored.records) {
-      ASSERT_GT(record.values.size(), 1U);
-      record.values.resize(1);
-      journal.append(record);
-    }
-  }
-  const std::string shorter = read_file(path("p/trials.journal"));
-
-  const Outcome report = run_program({"report", path("p").string()});
-  EXPECT_EQ(report.status, 0);
-  EXPECT_EQ(report.err, "");
-  EXPECT_EQ(search(least_servers({"--resume"})), found);
-  EXPECT_EQ(read_file(path("p/plan.csv")), table);
-  EXPECT_EQ(read_file(path("p/trials.journal")), shorter) << "no run is repeated";
 }
 
 TEST_F(Plan, ReplacesOnlyItsOwnFiles) {

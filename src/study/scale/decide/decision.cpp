@@ -194,7 +194,7 @@ class DecisionSearch {
     DecidedDesign design = design_of_runs(evaluator_, promise.nodes, promise.change, promise.runs);
     design.time_s = promise.time_s.value;
     design.interval = promise.time_s.interval;
-    design.is_confirmed = promise.ruling == Ruling::confirmed;
+    design.is_confirmed = promise.doubts.is_confirmed();
     design.cautions = cautions_of(promise.change, study_.base());
     const std::optional<std::string>& stop_when = study_.base().stop_when;
     if (stop_when && study_.options().target_accuracy)
@@ -228,9 +228,10 @@ class DecisionSearch {
     const Promise& promise = winner.promise;
     DecisionLine line{.design = design_of(promise),
                       .reached = promise.reached,
-                      .ruling = promise.ruling,
+                      .doubts = promise.doubts,
                       .long_run_s = promise.long_run_s,
                       .long_run_loss = promise.long_run_loss,
+                      .noisy_s = promise.noisy_s,
                       .longer = promise.longer,
                       .lacks_seeds = promise.lacks_seeds};
     add_figures_of_promise(promise, study_.base(), line);

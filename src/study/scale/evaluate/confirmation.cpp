@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lets the judge (judge/judge.hpp) confirm that an advised change achieves its aim, and does no harm.
+// Confirms (judge/confirm.hpp) that an advised change achieves its aim, and does no harm.
 #include "study/scale/evaluate/evaluator.hpp"
 #include "study/scale/evaluate/judged_change.hpp"
 
@@ -13,19 +13,20 @@ double added_loss(const ProbePair& pair) {
   return pair.second.loss - pair.first.loss;
 }
 
-// Whether a change loses too much work. A time limit that can be lengthened is tested more strictly: it must add no
-// notable loss under any seed, because an untested seed may lose twice as much.
-bool loses_too_much(const std::vector<ProbePair>& pairs, const Change& change) {
+// Whether a change loses too much work. A time limit that can be lengthened is tested more strictly: twice its added
+// loss must be tolerable under each seed, because an untested seed may lose twice as much.
+bool may_lose_work(const std::vector<ProbePair>& pairs, const Change& change) {
   if (loses_work(pairs)) return true;
   if (std::ranges::none_of(change, can_be_lengthened)) return false;
-  return std::ranges::any_of(pairs, [](const ProbePair& pair) { return added_loss(pair) > kNotableLoss; });
+  return std::ranges::any_of(pairs,
+                             [](const ProbePair& pair) { return experiment::is_excessive_loss(2 * added_loss(pair)); });
 }
 
 // Whether the work that a change loses differs much between the seeds. \param pairs at least one.
 bool has_uneven_added_loss(const std::vector<ProbePair>& pairs) {
   const auto [best, worst] = std::ranges::minmax(pairs, {}, added_loss);
   const double least_added_loss = std::max(0.0, added_loss(best));  // A seed that loses less counts as 0.
-  return added_loss(worst) > least_added_loss + kNotableLoss / 2;
+  return !experiment::is_negligible_loss(added_loss(worst) - least_added_loss);
 }
 
 // Returns the judge's sample of an advice, which has two constraints: it achieves an aim, such as more speed or
@@ -34,7 +35,7 @@ Sample sample_of_advice(const std::vector<ProbePair>& pairs, const Change& chang
   // A new design must keep the work and the model. Faster hardware does harm only if the network gives up more work.
   bool does_harm = false;
   if (changes_design(change)) {
-    does_harm = loses_too_much(pairs, change) || learns_less(pairs);
+    does_harm = may_lose_work(pairs, change) || learns_less(pairs);
   } else {
     does_harm = gives_up_sooner(pairs);
   }
@@ -48,29 +49,28 @@ Sample sample_of_advice(const std::vector<ProbePair>& pairs, const Change& chang
 
 }  // namespace
 
-// Returns whether the gain of a change is more than an effect of the warm-up. `remedy` gets the figures that differ in
+// The answer changes if the gain of a change is only an effect of the warm-up. `remedy` gets the figures that differ in
 // longer runs.
-bool Evaluator::keeps_gain(std::uint64_t nodes, const Change& change, Remedy& remedy) {
+LongerRuns Evaluator::test_gain_for_longer(std::uint64_t nodes, const Change& change, Remedy& remedy) {
   // Test the gain in longer runs, if there are any. The changed network has some only if the unchanged one has.
   const auto longer_runs_with = [&](const Change& variant) { return longer_runs(nodes, variant); };
   const auto longer = map_together(std::array{Change{}, change}, longer_runs_with);
   const std::shared_ptr<const LongRun>& before = longer[0];
   const std::shared_ptr<const LongRun>& after = longer[1];
-  if (after != nullptr) {
-    const bool lasts = lasts_in_longer_runs(*before, *after, remedy);
-    if (!lasts) return false;
-  }
-  if (has_tested_warm_up(before) && has_tested_warm_up(after)) return true;
+  LongerRuns result{.of_answer = {after}};
+  if (after != nullptr && (after->lacks_runs || after->fails())) return result;
+  if (after != nullptr) result.changes_answer = !lasts_in_longer_runs(*before, *after, remedy);
+  if (result.changes_answer || (has_tested_warm_up(before) && has_tested_warm_up(after))) return result;
 
   // The longer runs are missing or too short. Accept the gain if the study has a target.
   const Probe unchanged = first_run(nodes, {}, Length::written).value_or(Probe{});
   const bool has_target = unchanged.target_figure.has_value();
-  if (has_target) return true;
+  if (has_target) return result;
 
   // Reject it if the start of a run decides its figures, with or without the change. More rounds would alter them.
-  if (unchanged.is_decided_by_start) return false;
-  const Probe changed = first_run(nodes, change, Length::written).value_or(unchanged);
-  return !changed.is_decided_by_start;
+  result.changes_answer = unchanged.is_decided_by_start ||
+                          first_run(nodes, change, Length::written).value_or(unchanged).is_decided_by_start;
+  return result;
 }
 
 double Evaluator::messages_to_confirm(std::uint64_t nodes, const Change& change) {
@@ -105,24 +105,24 @@ std::optional<Remedy> Evaluator::confirm(std::uint64_t nodes, Change& change, Ev
   const auto measure = [&](SeedRange seeds) -> std::optional<Sample> {
     tested = pairs(nodes, change, {has_one_seed ? SeedRange{} : seeds, extent.rounds});
     if (tested.empty()) return std::nullopt;
-    test.is_tight = loses_too_much(tested, change);
+    test.is_tight = may_lose_work(tested, change);
     return sample_of_advice(tested, change);
   };
-  const Ruling ruling = test.decide(measure);
-
-  // Reject a ruling that is too weak. The rulings are ordered, and `by_chance` is weaker than `rare_fault`.
-  // Accept `by_chance` only if the test was allowed too few seeds to decide.
+  // Accept `by_chance` only if the test was allowed too few seeds to decide. The rulings are ordered.
   const bool has_few_seeds = test.rules().max_seeds < kMaxNewSeeds;
   const Ruling min_ruling = has_few_seeds ? Ruling::by_chance : Ruling::rare_fault;
-  if (ruling < min_ruling) return std::nullopt;
+  Remedy remedy;
+  const auto repeat_for_longer = [&](Ruling ruling) {
+    if (ruling < min_ruling) return LongerRuns{};
+    remedy = remedy_of_means(tested, nodes);
+    if (has_one_seed || evidence != Evidence::longer_runs) return LongerRuns{};
+    return test_gain_for_longer(nodes, change, remedy);
+  };
+  const Doubts doubts = test.decide({measure, repeat_for_longer});
+  if (doubts.ruling < min_ruling) return std::nullopt;
 
-  Remedy remedy = remedy_of_means(tested, nodes);
   remedy.check->new_seeds = has_one_seed ? 0 : tested.size();
-  // An advice is confirmed only under new seeds, and only if its gain lasts in the longer runs that are asked for.
-  // Make these whatever the ruling, because `remedy` shows their figures.
-  bool may_be_confirmed = !has_one_seed;
-  if (may_be_confirmed && evidence == Evidence::longer_runs) may_be_confirmed = keeps_gain(nodes, change, remedy);
-  remedy.check->is_confirmed = may_be_confirmed && ruling == Ruling::confirmed;
+  remedy.check->is_confirmed = !has_one_seed && doubts.is_confirmed();
   remedy.set = overrides_of(change);
   // Ask for the first seed again, because the test may have lengthened the time limits of the change.
   add_first_seed({*base, first_run(nodes, change, Length::written).value_or(*base)}, remedy);

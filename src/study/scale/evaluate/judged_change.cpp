@@ -7,12 +7,6 @@
 #include <utility>
 
 namespace stakemine::study {
-namespace {
-
-// A time limit may lose this share of the work on slower hardware.
-constexpr double kLossOnSlowerHardware = 0.01;
-
-}  // namespace
 
 bool can_be_lengthened(const FieldChange& field) {
   return is_time_limit(field) && field.set.empty();
@@ -34,16 +28,17 @@ Evaluator::JudgedChange::JudgedChange(Evaluator& evaluator, std::uint64_t nodes,
   rules_.max_seeds = seeds_.count == 1 ? 1 : std::max(seeds_.count, allowed_seeds);
 }
 
-Ruling Evaluator::JudgedChange::decide(Question question) {
+Doubts Evaluator::JudgedChange::decide(Question question) {
   question_ = std::move(question);
-  const bool has_all_runs = Judge{}.decide(*this, seeds_);
-  return has_all_runs ? ruling_ : Ruling::untested;
+  Judge judge;
+  return study::confirm(*this, seeds_, judge);
 }
 
 std::optional<Sample> Evaluator::JudgedChange::measure(SeedRange seeds, Hardware hardware) {
   STAKEMINE_ASSERT(!evaluator_.has_chosen_with(seeds), "no seed that confirms a change has chosen it");
+  ruling_ = Ruling::untested;  // A ruling on fewer seeds does not stand if these runs are missing.
   const std::uint64_t missing_before = evaluator_.probes_.missing();
-  std::optional<Sample> sample = question_(seeds);
+  std::optional<Sample> sample = question_.measure(seeds);
   if (!sample) return std::nullopt;
 
   // Add the constraint that slower hardware keeps nearly all work. Use as many seeds as the test began with.
@@ -54,8 +49,7 @@ std::optional<Sample> Evaluator::JudgedChange::measure(SeedRange seeds, Hardware
   }
   const bool lacks_runs = evaluator_.probes_.missing() > missing_before;
   if (lacks_runs) return std::nullopt;
-  const double slack = kept_work - (1 - kLossOnSlowerHardware);
-  sample->constraints.push_back({.holds = slack >= 0, .slack = slack});
+  sample->constraints.push_back({.holds = experiment::is_negligible_loss(1 - kept_work), .slack = kept_work});
   return sample;
 }
 

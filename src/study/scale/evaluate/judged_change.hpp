@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Presents a change to the judge (judge/judge.hpp), for the promises and for the advice of `scale`.
+/// Presents a change to confirm() (judge/confirm.hpp), for the promises and for the advice of `scale`.
 #pragma once
 
-#include "study/judge/judge.hpp"
+#include "study/judge/confirm.hpp"
 #include "study/scale/evaluate/evaluator.hpp"
 
 #include <functional>
@@ -15,16 +15,21 @@ namespace stakemine::study {
 
 /// Adds one constraint to those of its question: the time limits keep their useful work on slower hardware. If the
 /// change fails because of its time limits, the test lengthens them, and the judge rules again.
-class Evaluator::JudgedChange final : public CandidateSource {
+class Evaluator::JudgedChange final : public Candidate {
  public:
-  /// Measures the present change. It may set `is_tight`.
-  using Question = std::function<std::optional<Sample>(SeedRange)>;
+  struct Question {
+    /// Measures the present change. It may set `is_tight`.
+    std::function<std::optional<Sample>(SeedRange)> measure;
+    /// Gets the ruling on the new seeds.
+    std::function<LongerRuns(Ruling)> repeat_for_longer;
+    std::function<NoisyRuns()> repeat_with_noise = [] { return NoisyRuns{}; };
+  };
 
   /// \param messages of one run. \param max_seeds unless the budget allows fewer.
   JudgedChange(Evaluator& evaluator, std::uint64_t nodes, Change& change, SeedRange first, double messages,
                std::uint64_t max_seeds);
 
-  [[nodiscard]] Ruling decide(Question question);
+  [[nodiscard]] Doubts decide(Question question);
   JudgeRules rules() override { return rules_; }
 
   bool is_tight = false;  ///< the time limits lose work even on the config's own hardware
@@ -33,6 +38,9 @@ class Evaluator::JudgedChange final : public CandidateSource {
   void record(Ruling ruling) override { ruling_ = ruling; }
   std::optional<Sample> measure(SeedRange seeds, Hardware hardware) override;
   bool fall_back() override;
+  Ruling settle() override { return ruling_; }
+  LongerRuns repeat_for_longer() override { return question_.repeat_for_longer(ruling_); }
+  NoisyRuns repeat_with_noise() override { return question_.repeat_with_noise(); }
 
   Evaluator& evaluator_;
   std::uint64_t nodes_;

@@ -33,8 +33,16 @@ std::string text_of_network(const ProbeRequest& request, std::uint64_t simulated
   return fmt::format("{}{}{}{}", text_of_changes(request.set), mark_of(request.hardware), order, miniature);
 }
 
-RecordLayout layout_of_long_runs() {
-  return {RecordLayout::Kind::scale, {"round_s", "lost_share", "lost_work_share"}};
+StudyMetrics metrics_of_long_runs() {
+  return StudyMetrics{
+      {{"round_time_s", "round_s"}, {common_figure::kLostShare, "lost_share"}, {"", "lost_work_share"}}};
+}
+
+// The runs of the search need none of the user's own figures.
+Meter meter_of_search(const ScaleStudy& study) {
+  return [&study](const Trial& /*trial*/, const auto& config, const auto& result) {
+    return measure_scale_run(study, config, result);
+  };
 }
 
 // Sums the messages of the runs of the curve. Each size and seed counts once, even if it has several records.
@@ -54,7 +62,7 @@ double messages_of_curve(const ScaleStudy& study, std::span<const TrialRecord> r
 
 // Returns the record of a run whose config is illegal.
 TrialRecord record_of_refusal(std::uint64_t number, const UserError& error) {
-  TrialRecord refusal{.trial = number, .failure = error.lines().front(), .digest = {}, .values = {}, .cost = {}};
+  TrialRecord refusal{.trial = number, .failure = error.lines().front(), .digest = {}, .cost = {}};
   refusal.figures = {{kIllegalFact, 1}};
   return refusal;
 }
@@ -81,7 +89,7 @@ Probes::Probes(const ScaleStudy& study, std::span<const TrialRecord> records, co
       runs_(simulator == nullptr ? SearchRuns{records}
                                  : SearchRuns{{.journal = &simulator->journal,
                                                .options = simulator->options,
-                                               .measure = std::bind_front(&ScaleStudy::measure, &study),
+                                               .measure = meter_of_search(study),
                                                .observer = std::bind_front(&Probes::observe, this)}}),
       has_users_code_(has_users_code(study.base())),
       budget_(study, messages_of_curve(study, records)) {
@@ -289,7 +297,7 @@ std::shared_ptr<const LongRun> Probes::long_run(std::uint64_t nodes, std::uint64
   if (!has_unchanged_runs) return nullptr;
   const TrialRecord* const unchanged = runs_.find(number_of({.nodes = nodes}));
   STAKEMINE_ASSERT(unchanged != nullptr, "a run with a result has a record");
-  const bool has_longer_length = stored_longer_length(layout_of_long_runs().view(*unchanged).figures).has_value();
+  const bool has_longer_length = stored_longer_length(unchanged->figures).has_value();
   if (!has_longer_length) return nullptr;
 
   // Look for a warm-up in the miniature: first rounds whose figures differ from the later ones. A warm-up does not
@@ -309,17 +317,17 @@ std::shared_ptr<const LongRun> Probes::long_run(const ProbeRequest& request, std
   const bool has_short_runs = !run_seeds(request, seeds).empty();
   if (!has_short_runs) return nullptr;
   const std::uint64_t miners = simulated_miners(request);
-  // A run of the search has its size as its cell. The layout says where a record has each figure.
+  // A run of the search has its size as its cell.
   LongRunSubject subject{.name = std::to_string(request.nodes) + text_of_network(request, miners),
                          .config = [&] { return config_of(request, miners); },
                          .first_trial = {.cell = request.nodes, .repetition = 0, .seed = study_.base().seed},
-                         .layout = layout_of_long_runs(),
+                         .metrics = metrics_of_long_runs(),
                          .figures = {{"round_s"}, {"lost_share"}, {"lost_work_share"}}};
   subject.is_miniature = miners < request.nodes;
   for (ProbeRequest with_seed = request; with_seed.repetition < seeds; ++with_seed.repetition) {
     const TrialRecord* const record = runs_.find(number_of(with_seed));
     STAKEMINE_ASSERT(record != nullptr, "a run with a result has a record");
-    subject.short_runs.push_back(subject.layout.view(*record));
+    subject.short_runs.push_back(subject.metrics.view(*record));
   }
   // Limit the work of a longer run, if the study seeks no advice or is large. Otherwise the default limit holds.
   if (!study_.options().seeks_advice) {

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Measures the time that `scale` promises for a design, and lets the judge (judge/judge.hpp) rule on it.
+// Measures the time that `scale` promises for a design, and confirms it (judge/confirm.hpp).
+#include "experiment/summary/equal_miners.hpp"
+#include "study/judge/noise.hpp"
 #include "study/judge/useful_work.hpp"
+#include "study/runs/changes.hpp"
 #include "study/scale/evaluate/evaluator.hpp"
 #include "study/scale/evaluate/judged_change.hpp"
 
@@ -67,19 +70,20 @@ Sample sample_of_promise(Promise& promise, const Scorer& scorer) {
   return sample;
 }
 
-// Gives a promise the figures that differ in its longer runs, and lowers its ruling if the time is among them.
+// Gives a promise the figures that differ in its longer runs.
 void note_drift_of_promise(const LongRun& longer, Promise& promise) {
-  promise.long_run_loss = longer.differing_value(longer.path_of_lost_work());
+  // State the loss of the longer runs even if chance may explain the difference. Few short runs often miss a loss.
+  const double promised_loss = mean_of_runs(promise.runs, &Probe::lost_work);
+  if (longer.lost_work && differs_notably("lost_share", promised_loss, *longer.lost_work))
+    promise.long_run_loss = longer.lost_work;
 
   // The longer runs have a differing time if they differ from their own short runs. These have other seeds than the
   // promise, so compare that time with the promise too.
   const FigureEstimate& time_s = promise.time_s;
   const double later_s = longer.differing_value("round_s").value_or(time_s.value);
-  const bool differs_notably = std::abs(later_s - time_s.value) > kNotableDrift * time_s.value;
+  const bool has_other_time = std::abs(later_s - time_s.value) > kNotableDrift * time_s.value;
   const bool is_within_interval = time_s.interval && time_s.interval->contains(later_s);
-  if (!differs_notably || is_within_interval) return;
-  promise.long_run_s = later_s;
-  promise.ruling = std::min(promise.ruling, Ruling::transient);  // It holds only for short runs.
+  if (has_other_time && !is_within_interval) promise.long_run_s = later_s;
 }
 
 }  // namespace
@@ -102,20 +106,47 @@ Promise Evaluator::promise(std::uint64_t nodes, Change change) {
     if (std::isinf(scorer_.effective_time(promise.runs))) return std::nullopt;
     return sample_of_promise(promise, scorer_);
   };
+  bool is_tested = false;
+  const auto repeat_for_longer = [&](Ruling ruling) {
+    is_tested = ruling != Ruling::untested;
+    if (is_tested) promise.longer = longer_runs(nodes, promise.change);
+    if (promise.longer != nullptr) note_drift_of_promise(*promise.longer, promise);
+    return LongerRuns{.of_answer = {promise.longer}, .changes_answer = promise.long_run_s.has_value()};
+  };
+  const auto repeat_with_noise = [&] {
+    if (is_tested) promise.noisy_s = time_with_noise(promise);
+    return NoisyRuns{.changes_answer = promise.noisy_s.has_value()};
+  };
   JudgedChange test{*this, nodes, promise.change, promise.extent.seeds, messages_of(whole_run), kMaxSeedsOfPromise};
-  promise.ruling = test.decide(measure);
-  if (promise.ruling == Ruling::untested) return {};
+  promise.doubts = test.decide({measure, repeat_for_longer, repeat_with_noise});
+  if (!is_tested) return {};
 
   // Call the promise inconclusive if it rests on one random run, or on a few imprecise runs under faults. These may all
   // have escaped the long waits that faults cause.
   const bool has_one_random_run = promise.extent.seeds.count == 1 && test.rules().is_stochastic;
   const bool has_few_seeds = promise.extent.seeds.count < study_.repetitions(nodes);
   promise.lacks_seeds = has_few_seeds && study_.base().faults.any() && is_imprecise(promise.time_s);
-  if (has_one_random_run || promise.lacks_seeds) promise.ruling = std::min(promise.ruling, Ruling::by_chance);
-
-  promise.longer = longer_runs(nodes, promise.change);
-  if (promise.longer != nullptr) note_drift_of_promise(*promise.longer, promise);
+  Ruling& ruling = promise.doubts.ruling;
+  if (has_one_random_run || promise.lacks_seeds) ruling = std::min(ruling, Ruling::by_chance);
   return promise;
+}
+
+// Repeats the first run of a promise with noise, if its miners may stay in step. Returns the time that the promise has
+// then, if it differs.
+std::optional<double> Evaluator::time_with_noise(const Promise& promise) {
+  // The curve has this test for the config as written (effect_of_noise()).
+  if (promise.change.empty() || !promise.runs.front().shares_a_link) return std::nullopt;
+  const experiment::ExperimentConfig config =
+      with_overrides(base_of_size(study_, promise.nodes), overrides_of(promise.change));
+  if (!experiment::may_stay_in_step(config)) return std::nullopt;
+
+  Change noisy = promise.change;
+  std::ranges::copy(change_of_overrides(experiment::speed_noise(config)), std::back_inserter(noisy));
+  const double noisy_s = scorer_.time_s(beside(promise, noisy, /*seeds=*/1));
+  const double exact_s = scorer_.time_s(std::span{promise.runs}.first(1));
+  const bool has_result = noisy_s > 0 && std::isfinite(noisy_s) && std::isfinite(exact_s);
+  if (!has_result || !is_moved_by_noise(exact_s, noisy_s)) return std::nullopt;
+  return promise.time_s.value * noisy_s / exact_s;
 }
 
 std::vector<Probe> Evaluator::beside(const Promise& promise, const Change& change, std::uint64_t seeds) {

@@ -2,6 +2,7 @@
 #include "study/scale/explain/size_search.hpp"
 
 #include "experiment/summary/equal_miners.hpp"
+#include "study/judge/noise.hpp"
 #include "study/scale/changes/graph_changes.hpp"
 #include "study/scale/changes/levelling.hpp"
 #include "study/scale/explain/remedies.hpp"
@@ -266,8 +267,7 @@ std::optional<BeforeAndAfter> effect_of_noise(Evaluator& evaluator, std::uint64_
   const Change noise = change_of_overrides(experiment::speed_noise(config));
   const std::optional<Probe> noisy = evaluator.first_run(nodes, noise, Length::written);
   if (!noisy || !noisy->round_s) return std::nullopt;
-  const double relative_change = std::abs(*noisy->round_s / *base->round_s - 1);
-  if (relative_change <= experiment::kToleratedNoiseEffect) return std::nullopt;
+  if (!is_moved_by_noise(*base->round_s, *noisy->round_s)) return std::nullopt;
   return BeforeAndAfter{*base->round_s, *noisy->round_s};
 }
 

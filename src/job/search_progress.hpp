@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The steps that the jobs of both kinds of plan share.
+/// Shows the progress of a search, whose runs are not known in advance.
 #pragma once
 
-#include "stakemine/report/run_job.hpp"
-
 #include "job/study_session.hpp"
-#include "report/store/library_command.hpp"
 #include "report/text/wording.hpp"
 #include "study/batch/lack_of_memory.hpp"
 
@@ -32,19 +29,6 @@ inline TrialCallback search_progress(const StudyJobOptions& options, std::uint64
     ++runs;
     show_progress(options, {.what = words + format_count(runs), .share = done(static_cast<double>(runs), share)});
   }};
-}
-
-/// Repeats a run of the answer into a folder. Returns false if it was stopped.
-inline bool keep_run_of_plan(const experiment::ExperimentConfig& config, const std::filesystem::path& folder,
-                             const StudyJobOptions& options, const std::stop_token& stop,
-                             std::optional<double> target = {}) {
-  show_progress(options, {.what = "writing the run `" + folder.filename().string() + "`", .share = {}});
-  RunJob job{config,
-             {.out = folder,
-              .start = RunStart::replace,
-              .target_accuracy = target,
-              .command_line = command_of_kept_run(options.command_line)}};
-  return !job.run(stop).result.summary.interrupted;
 }
 
 }  // namespace stakemine::report
