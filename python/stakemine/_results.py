@@ -292,7 +292,7 @@ class Incentives(Study):
 class Plan(Study):
     """The best design of a sweep file, or the least or the most of one field, that meets conditions.
 
-    set      of a sweep file: the design as values by JSON pointer, for `run(base, set=...)`; if nothing meets the
+    set      the recommended design as values by JSON pointer, for `run(base, set=...)`; if nothing meets the
              conditions, the closest
     figures  of a sweep file: that design's objective and the figures of its conditions
     value    of one field: its value in base units; None if the search has found none

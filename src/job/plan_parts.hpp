@@ -4,7 +4,7 @@
 
 #include "stakemine/report/sizing_job.hpp"
 
-#include "study/plan/field_plan.hpp"
+#include "study/judge/field_plan.hpp"
 
 namespace stakemine::report {
 

@@ -71,7 +71,7 @@ void check_target(double accuracy, const experiment::ExperimentConfig& config) {
 study::ScaleOptions checked_options(study::ScaleOptions scale, const experiment::ExperimentConfig& config,
                                     const StudyJobOptions& job) {
   if (scale.target_accuracy) check_target(*scale.target_accuracy, config);
-  if (scale.repetitions == std::uint64_t{0}) throw UserError("--repetitions: 0 is not legal; expected at least 1");
+  if (scale.repetitions == std::uint64_t{0}) throw UserError("--seeds: 0 is not legal; expected at least 1");
   constexpr std::uint64_t kSmallestMiniature = 16;
   if (scale.miniature.value_or(kSmallestMiniature) < kSmallestMiniature)
     throw UserError(

@@ -85,7 +85,7 @@ def random_question(draw: random.Random, case: int) -> Question:
 
 
 def plain_network(seed: int) -> Json:
-    task = {"type": "synthetic", "shards": 24, "shard_time": 1}
+    task = {"type": "synthetic", "shards": 24, "shard_time": 1, "reference_speed": 1e9}
     return {"seed": seed, "rounds": 3, "task": task, "miners": [{"count": 6}]}
 
 

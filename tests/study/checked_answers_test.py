@@ -52,7 +52,7 @@ class NewSeeds(Case):
         limit, network = 1.05 * times[lucky], UNEQUAL | {"seed": lucky}
         goal = {"least": "cost/total", "require": [f"round_s <= {limit}"]}
         text = self.study("sweep", network, "/prices/server_hour", [1, 2], **goal, repetitions=1)
-        self.assertIn("Refuted on 1 new seed: it misses round_s", text)
+        self.assertIn("Refuted on 3 new seeds: it misses round_s", text)
         # One seed finds no lead. Under the next two seeds, this deadline loses the work of the slowest miner.
         self.study("sweep", UNEQUAL | {"seed": 0}, "/rounds", [TIMING["rounds"]], metrics=["round_s"], repetitions=40)
         times = [float(row["round_s"]) for row in self.rows("out/sweep.csv")]
@@ -79,8 +79,8 @@ class NewSeeds(Case):
 
     def test_the_plan_of_one_field_is_checked(self):
         self.on_network("plan", UNEQUAL, "--most", "/rounds=3,4", "--require", "round_s <= 1 h", "--seeds", "2")
-        # Two new seeds are doubled until they are at least ten.
-        fresh = statistics.fmean(self.plain("--seed", str(seed))["round_s"] for seed in range(3, 3 + 16))
+        # Three new seeds are doubled until they are at least ten.
+        fresh = statistics.fmean(self.plain("--seed", str(seed))["round_s"] for seed in range(3, 3 + 12))
         self.assertAlmostEqual(self.read("out/summary.json")["check"]["mean"], fresh)
         self.assertAlmostEqual(self.quoted(), self.read("out/summary.json")["meets"]["mean"])
 

@@ -59,7 +59,8 @@ class GoalCase(StudyCase):
 
     def verdicts_of_plan(self, *question):
         self.plan(*question)
-        return {float(row["value"]): row["meets"] == "1" for row in self.rows("out/plan.csv")}
+        searched = [row for row in self.rows("out/plan.csv") if row["step"] == "search"]
+        return {float(row["value"]): row["meets"] == "1" for row in searched}
 
     def verdicts_of_sweep(self, pointer, values, *conditions, least="miners"):
         axis = {

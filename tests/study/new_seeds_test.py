@@ -264,7 +264,7 @@ class Plans(Case):
         goal = {"base": "network.json", "least": "round_s", "require": ["lost_share <= 1 %", "round_s <= 4.2"]}
         self.write("designs.json", goal | {"axes": [{"pointer": "/protocol/deadline", "values": [4.5]}]})
         answer = self.plan(config, "designs.json")["answer"]
-        self.assertIn("15 % slower, it misses lost_share <= 1 %.", answer)
+        self.assertIn("15 % slower, it misses lost_share <= 1 % with 50.0 %.", answer)
 
 
 if __name__ == "__main__":

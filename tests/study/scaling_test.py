@@ -107,7 +107,7 @@ class Curve(Case):
         miners = [{"stake": {"type": "pareto", "minimum": 10, "alpha": 1.5}}]
         network = JOB | {"rounds": 1, "task": JOB["task"] | {"shards": 2048}, "miners": miners}
         text = self.scale(network, "16,256", "--no-advice", "--repetitions", "5")
-        self.assertRegex(text, "Fastest of these sizes: 256 nodes.*undecided against 16 nodes .*`--repetitions`")
+        self.assertRegex(text, "Fastest of these sizes: 256 nodes.*undecided against 16 nodes .*`--seeds`")
         text = self.scale(network, "16,256", "--no-advice", "--repetitions", "40", "--force")
         self.assertRegex(text, "Fastest of these sizes: 256 nodes[^;]*$")
 
@@ -207,10 +207,9 @@ class Advice(Case):
     def test_long_runs_are_screened_and_the_advice_replays(self):
         network = JOB | {"rounds": 1000, "miners": [{"count": 99}, {"stake": 1000}]}
         self.scale(network, "100")
-        # The first value of a run that has a result is its round, and the sixteenth its whole time.
-        runs = [line.split()[6:] for line in self.journal() if line.split()[1] != "-"]
-        short = sum(float(values[15]) < 500 * float(values[0]) for values in runs)
-        self.assertGreater(short, len(runs) / 2)
+        rounds = [float(count) for line in self.journal() for count in re.findall(r"@(\S+) /work/rounds", line)]
+        short = sum(count < 500 for count in rounds)
+        self.assertGreater(short, len(rounds) / 2)
         advice = self.read("out/advice.json")[0]
         sets = [word for pointer, value in advice["set"].items() for word in ("--set", f"{pointer}={value}")]
         self.assertEqual(advice["after"], self.plain(network, *sets)["virtual_time_s"])

@@ -7,7 +7,9 @@ from statistics import NormalDist
 
 from study_case import StudyCase
 
-SPEED, SIGMA, MINERS, LIMIT_S = "/miners/0/speed", 0.5, 4, 10
+SPEED, COUNT = "/miners/0/speed", "/miners/0/count"
+SIGMA, MINERS, LIMIT_S = 0.5, 4, 10
+UNLUCKY_SEED = 28
 NETWORK = {
     "seed": 1,
     "rounds": 1,
@@ -25,7 +27,7 @@ def true_share(speed):
 
 
 def recommended(plan):
-    return plan.get("safer", plan.get("unconfirmed", plan["meets"]))["value"]
+    return plan["set"][SPEED]
 
 
 class ShareOfRuns(StudyCase):
@@ -68,6 +70,41 @@ class ShareOfRuns(StudyCase):
         self.write("goal.json", self.goal)
         self.assertIn("Confirmed on 320 new seeds", self.call("sweep", "goal.json", "--in-runs=95%", "--out=sweep"))
         self.assertGreaterEqual(true_share(self.read("sweep/advice.json")[0]["set"][SPEED]), 0.95)
+
+    def lose_messages(self, seed=1):
+        """Each miner loses its work with a chance of 0.1 %, so n miners lose nothing in a share of 0.999^n."""
+        task = {"type": "synthetic", "shards_per_miner": 1, "shard_time": "10 s", "result_size": 0}
+        faults = {"faults": {"loss": {"rate": "0.05 %"}}, "protocol": {"deadline": "30 s"}}
+        self.write("network.json", {"seed": seed, "rounds": 1, "task": task, "miners": [{"count": 20}]} | faults)
+
+    def test_all_studies_reach_a_share_that_lies_far_from_the_end_of_their_search(self):
+        self.lose_messages()
+        axis = {"pointer": COUNT, "range": {"from": 1, "to": 1000, "count": 30, "spacing": "logarithmic"}}
+        goal = {"base": "network.json", "axes": [axis], "require": ["lost_share <= 0"], "most": "useful_shards"}
+        self.write("goal.json", goal)
+        field = ("network.json", f"--most={COUNT}=1,1000", "--require=lost_share <= 0")
+        counts = [self.printed_json("plan", *words, "--in-runs=90%")["set"][COUNT] for words in (field, ["goal.json"])]
+        counts.append(self.printed_json("sweep", "goal.json", "--in-runs=90%")["advice"][0]["set"][COUNT])
+        for count in counts:
+            self.assertTrue(35 <= count <= math.log(0.9) / math.log(0.999), counts)
+
+    def test_one_unlucky_seed_does_not_end_the_search(self):
+        # About 96 % of the runs lose nothing, whatever the speed. One of the first five seeds does lose work.
+        self.lose_messages(seed=UNLUCKY_SEED)
+        question = (f"--least={SPEED}=1e8,1e11", "--require=round_s <= 20 s", f"--set={COUNT}=40", "--in-runs=90%")
+        self.assertIn("Confirmed on", self.call("plan", "network.json", *question, "--out=out"))
+        searched = [row for row in self.rows("out/plan.csv") if row["step"] == "search"]
+        self.assertEqual(len({row["seed"] for row in searched if row["meets"] == "1" and float(row["lost_share"])}), 1)
+
+    def test_a_share_that_no_value_has_is_out_of_reach(self):
+        self.lose_messages()
+        question = (f"--least={SPEED}=1e8,1e11", "--require=round_s <= 20 s", f"--set={COUNT}=40", "--in-runs=99%")
+        text = self.call("plan", "network.json", *question, "--out=out", status=1)
+        self.assertRegex(text, r"No value that was tried meets .* Closest: .*, which held in [\d,]+ of [\d,]+ runs")
+        plan = self.read("out/summary.json")
+        self.assertEqual(plan["outcome"], "out_of_reach")
+        self.assertNotIn("meets", plan)
+        self.assertFalse((self.folder / "out/meets").exists())
 
     def test_a_small_budget_confirms_nothing(self):
         text = self.call(*FIELD, "--in-runs=99.999%")

@@ -94,6 +94,19 @@ class SameQuestions(StudyCase):
         advice = self.advice(4, "/network/link/latency", "--set=/network/link/latency=5")
         self.assertEqual((advice["new_seeds"], advice["confirmed"]), (20, False))
 
+    def test_a_plan_of_a_file_steps_back_from_a_design_that_is_far_too_safe(self) -> None:
+        lengths = {"type": "lognormal", "median": "2 s", "sigma": 0.5}
+        task = {"type": "synthetic", "shards": 400, "shard_time": lengths, "result_size": "1 MB"}
+        miners = [{"count": 20, "slowdown": {"type": "lognormal", "sigma": 0.2}}]
+        self.write("network.json", {"seed": 1, "rounds": 1, "task": task, "miners": miners, "prices": {"gigabit_hour": 1000}})
+        hub, condition = "/network/hub/bandwidth", "round_s <= 80 s"
+        axes = [{"pointer": hub, "range": {"from": 1e6, "to": 1e9, "count": 40, "spacing": "logarithmic"}}]
+        self.write("goal.json", {"base": "network.json", "axes": axes, "require": [condition], "least": "cost/per_round"})
+        field = self.printed_json("plan", "network.json", f"--least={hub}=1e6,1e9", f"--require={condition}")
+        plan = self.printed_json("plan", "goal.json")
+        self.assertTrue(plan["check"]["confirmed"])
+        self.assertLess(plan["set"][hub], 3 * field["set"][hub], "the first safe design has 25 times as much")
+
     def test_all_try_noise_if_equal_miners_stay_in_step(self) -> None:
         task = {"type": "synthetic", "shards": 840, "shard_work": "20 Gflop", "shard_size": "125 MB", "result_size": 0}
         links = {"hub": {"bandwidth": "1 Gbit/s"}, "link": {"latency": "1 ms", "bandwidth": "1 Gbit/s"}}

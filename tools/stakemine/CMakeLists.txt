@@ -35,7 +35,7 @@ add_library(stakemine_commands STATIC
   main.cpp calc_command.cpp command_parts.cpp diff_command.cpp explain_command.cpp list_command.cpp new_command.cpp report_command.cpp
   run_command.cpp scale_command.cpp schema_command.cpp stress_command.cpp stress_explore.cpp
   sweep_command.cpp terminal.cpp early_warnings.cpp validate_command.cpp calc/examples.cpp incentives_command.cpp inspect_command.cpp predict_command.cpp
-  profile_command.cpp show_command.cpp
+  profile_command.cpp show_command.cpp study_options.cpp
   whatif_command.cpp help_command.cpp hub_command.cpp
   ranks/cost_estimate.cpp ranks/launched_ranks.cpp ranks/launched_study.cpp ranks/watchdog.cpp plan_command.cpp)
 target_include_directories(stakemine_commands PRIVATE ${PROJECT_SOURCE_DIR}/src)

@@ -89,6 +89,8 @@ Clause text_of_check(const DesignStudy& designs, const DesignCheck& check) {
 // Says in how many runs the conditions have held.
 std::string share_of_runs_text(const DesignStudy& designs, const DesignCheck& check) {
   const study::RunShare share = runs_of_answer(designs);
+  const bool is_exact = !check.design.runs.empty() && !check.rules.is_stochastic;
+  if (is_exact && share.misses() == 0) return "The conditions hold in every run.";
   const std::string held = fmt::format("held in {} of {}", format_count(share.held), plural(share.runs, "run"));
   if (!designs.goal.in_runs)
     return fmt::format("The conditions apply to the mean, and {}; to require a share of the runs, use `--in-runs 95%`.",
@@ -97,7 +99,7 @@ std::string share_of_runs_text(const DesignStudy& designs, const DesignCheck& ch
   // Round down, but keep a digit more than the wanted share has, so that no bound looks smaller than that share.
   const double scale = std::pow(10, 2 + std::ceil(-std::log10(1 - *designs.goal.in_runs)));
   const auto percent = [scale](double value) { return percent_of_runs(std::floor(value * scale) / scale); };
-  const bool has_bound = check.doubts.ruling == Ruling::confirmed && check.rules.is_stochastic;
+  const bool has_bound = check.doubts.ruling == Ruling::confirmed;
   const std::string bound = ", so with 95 % confidence they hold in at least " + percent(share.lower_bound());
   return fmt::format("The conditions {} ({}){}.", held, percent(seen), has_bound ? bound : "");
 }
@@ -179,6 +181,15 @@ Clause verdict_without_answer(const DesignStudy& designs, std::string_view noun)
   }
   return say("The search has not ended; it has tried {}{}.", plural(tried, noun),
              further_runs == 0 ? "" : ", and has " + plural(further_runs, "further run"));
+}
+
+Clause closest_to_share(const DesignStudy& designs) {
+  const DesignCheck& check = *designs.result.check_of(designs.result.chosen);
+  const study::RunShare share = study::runs_that_hold(designs.goal, check.judged());
+  const bool is_slower = !check.slower.runs.empty();
+  return say("Closest: `{}`, which held in {} of {} on new seeds{}.", designs.name_of(check.design),
+             format_count(share.held), plural(share.runs, "run"),
+             is_slower ? fmt::format(", {}", study::kOnSlowerHardware) : "");
 }
 
 std::string in_runs_words(const study::Goal& goal) {

@@ -19,5 +19,7 @@ namespace stakemine::report {
 void add_check_of_design(Findings& findings, const DesignStudy& designs);
 void add_implied_conditions(Findings& findings, const DesignStudy& designs);
 void add_warnings_of_design(Findings& findings, const DesignStudy& designs);
+/// Says how near a study has come to its share of the runs. Requires SearchResult::is_share_refuted().
+[[nodiscard]] Clause closest_to_share(const DesignStudy& designs);
 
 }  // namespace stakemine::report

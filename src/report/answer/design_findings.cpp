@@ -174,11 +174,14 @@ class DesignFindings {
     const char* const so_far = has_ended_ ? "" : " so far";
     if (study_->stored_answer) return verdict_without_answer(*study_, "design");
     if (!study_->chosen) return say("No design has a result{}.", so_far);
+    if (study_->result.is_share_refuted())
+      return say("No design that was tried meets all conditions{}. {}", in_runs_words(*goal_),
+                 closest_to_share(*study_));
     if (!study_->is_met())
       return say("No design that was tried{} meets all conditions{}. Closest: `{}`, which {}.{}", so_far,
                  in_runs_words(*goal_), study_->name_of(chosen()), study_->fault_of(chosen()), unlucky_designs());
-    const auto& checks = study_->result.checks;
-    const bool is_safer = checks.size() > 1 && checks.back().doubts.is_confirmed();
+    const study::DesignCheck* const best = study_->result.best_check();
+    const bool is_safer = best != nullptr && best != &study_->result.checks.front() && best->doubts.is_confirmed();
     Designs meeting{&chosen()};
     std::map<RankPlace, std::vector<std::string>> names;
     for (const study::Design* design : ranked_)

@@ -153,6 +153,7 @@ std::string_view DesignStudy::verdict_on(const study::Design& design) const {
   if (!standing.meets()) return "misses";
   if (!design.has_all_seeds) return "meets, but lacks seeds";
   if (!result.chosen) return "meets";
+  if (result.is_share_refuted()) return kOnlyInSearch;
   if (is_chosen(design)) return "chosen";
   const bool has_failed = result.check_of(static_cast<std::size_t>(&design - result.designs.data())) != nullptr;
   return has_failed || standing < study::standing_of(goal, chosen) ? kTooClose : "meets";

@@ -6,9 +6,9 @@
 
 #include "report/answer/finding.hpp"
 #include "study/judge/design_check.hpp"
+#include "study/judge/field_plan.hpp"
 #include "study/judge/goal.hpp"
 #include "study/judge/trade_offs.hpp"
-#include "study/plan/field_plan.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -18,6 +18,7 @@
 namespace stakemine::report {
 
 inline constexpr std::string_view kTooClose = "too close";
+inline constexpr std::string_view kOnlyInSearch = "meets in the search";
 
 struct DesignStudy {
   const study::Sweep* sweep = nullptr;  ///< must outlive this
@@ -43,7 +44,7 @@ struct DesignStudy {
     return result.chosen && &design == &chosen_design();
   }
   [[nodiscard]] bool has_ended() const { return result.outcome != study::PlanOutcome::unfinished; }
-  [[nodiscard]] bool is_met() const { return study::standing_of(goal, chosen).meets(); }
+  [[nodiscard]] bool is_met() const { return !result.is_share_refuted() && study::standing_of(goal, chosen).meets(); }
   [[nodiscard]] std::uint64_t run_count() const;
   [[nodiscard]] std::uint64_t skipped_count() const;
   /// All designs, the best first.

@@ -57,7 +57,8 @@ class FieldFindings {
 
   // Whether it met the conditions in the search, but lies before the value that the judge has accepted.
   [[nodiscard]] bool is_too_close(const Design& design) const {
-    return is_safer_ && meets(design) && goal_.gain(design.number, study_.chosen_design().number) > 0;
+    return is_safer_ && study_.is_met() && meets(design) &&
+           goal_.gain(design.number, study_.chosen_design().number) > 0;
   }
 
   // Whether the first figure both rises and falls by over a tenth of its distance from the limit. A smaller change,
@@ -144,6 +145,7 @@ class FieldFindings {
 
   [[nodiscard]] std::string result_of(const Design& design) const {
     if (!meets(design)) return has_failed_run(design) ? "failed" : hidden_miss_of(design);
+    if (result_.is_share_refuted()) return std::string{kOnlyInSearch};
     if (is_too_close(design)) return std::string{kTooClose};
     const std::string missed = missed_runs(design);
     return missed.empty() ? "meets" : "meets, but not in " + missed;
@@ -184,6 +186,8 @@ class FieldFindings {
 
   [[nodiscard]] Clause verdict() const {
     if (study_.stored_answer || !study_.has_ended()) return verdict_without_answer(study_, "value");
+    if (result_.is_share_refuted())
+      return say("No value that was tried meets {}. {}", conditions_words(), closest_to_share(study_));
     if (!study_.is_met()) return verdict_on_misses();
     const Design& answer = study_.chosen_design();
     SearchRows meeting;

@@ -170,7 +170,7 @@ void add_bottleneck(const ScaleReport& report, Findings& findings) {
                                                gain_of(*most, factor_text(most->factor.value)));
     findings.add("limit", FindingRank::answer,
                  say("The bottleneck at {} is uncertain. It may be {} ({} as fast without it), but that varies too much by "
-                     "seed; raise `--repetitions`.{}",
+                     "seed; raise `--seeds`.{}",
                      nodes, bottleneck_name(*open, report.limits), gain_of(*open, factor_text(open->factor.value)), other));
   } else if (most != nullptr) {
     // The answer and the page begin with the decision, whose settings may have removed this limit.

@@ -276,7 +276,7 @@ class CurveVerdict {
   // Names the sizes that the leader may beat only because the study has too few seeds.
   static Clause undecided_by_seeds(const ScaleSize& leader, const ScaleSizes& few_seeds) {
     const auto has_one_seed = [](const ScaleSize& size) { return size.runs() == 1; };
-    return say("; {}undecided against {} (use more `--repetitions`)",
+    return say("; {}undecided against {} (use more `--seeds`)",
                has_one_seed(leader) || std::ranges::all_of(few_seeds, has_one_seed) ? kRestsOnOneSeed : "",
                nodes_of(few_seeds));
   }

@@ -76,8 +76,14 @@ void write_field_csv(std::ostream& out, const DesignStudy& designs) {
 void add_field_keys(const DesignStudy& designs, Value& summary) {
   const study::SearchResult& result = designs.result;
   const study::FieldPlan& plan = *designs.field;
-  if (result.chosen) summary.set(designs.is_met() ? "meets" : "fails", value_as_json(designs.goal, result.boundary()));
-  if (result.neighbour) summary.set("fails", value_as_json(designs.goal, result.designs[*result.neighbour]));
+  if (designs.is_met()) {
+    summary.set("meets", value_as_json(designs.goal, result.boundary()));
+    if (result.neighbour) summary.set("fails", value_as_json(designs.goal, result.designs[*result.neighbour]));
+  } else if (result.chosen) {
+    summary.set("fails", value_as_json(designs.goal, result.chosen_design()));
+  }
+  if (result.chosen)
+    summary.set("set", Value::make_object({{plan.pointer, result.chosen_design().changes.front().value}}));
   if (!result.checks.empty()) add_checks_of_field(designs, summary);
   summary.set("confirmed", !result.checks.empty() && result.checks.front().doubts.is_confirmed());
   summary.set("monotonic", result.is_monotonic);

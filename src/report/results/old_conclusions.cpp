@@ -97,7 +97,7 @@ void restore_limit_search(const std::filesystem::path& folder, ScaleReport& repo
   report.is_complete = report.simulator.records.size() == report.simulator.trials.size();
   report.limits = stored_limit_gains(folder / "limits.csv");
   report.search.decision = nullptr;
-  report.search.decided = report.search.with_hardware = std::nullopt;
+  report.search.decided = report.search.with_hardware = report.search.best_so_far = std::nullopt;
   for (study::SizeLimits& size : report.search.sizes) {
     size.is_complete = report.is_complete;
     size.only_faster_miners_help = false;

@@ -151,7 +151,7 @@ Value summary_of_plan(const DesignStudy& designs, const Findings& findings) {
   } else {
     add_design_keys(designs, summary);
   }
-  if (designs.is_met()) summary.set("in_runs", runs_as_json(designs));
+  if (designs.is_met() || designs.result.is_share_refuted()) summary.set("in_runs", runs_as_json(designs));
   summary.set("seeds", designs.sweep->sweep_config().repetitions);
   summary.set("answer", findings.answer().text);
   return summary;

@@ -3,6 +3,7 @@
 
 #include "experiment/summary/equal_miners.hpp"
 #include "study/judge/confirm.hpp"
+#include "study/judge/single_runs.hpp"
 #include "study/runs/changes.hpp"
 
 #include <algorithm>
@@ -20,7 +21,9 @@ class DesignCandidate final : public Candidate {
   bool run() && {
     successors_.teach(judge_);
     begin_check(first_);
-    Doubts doubts = confirm(*this, {.first = tools_.seeds, .count = tools_.seeds}, judge_);
+    constexpr std::uint64_t kMinNewSeeds = 3;  // Fewer would often refute a design by chance.
+    const SeedRange new_seeds{.first = tools_.seeds, .count = std::max(kMinNewSeeds, tools_.seeds)};
+    Doubts doubts = confirm(*this, new_seeds, judge_);
     if (lacks_runs_) doubts.lacks_runs = true;
     if (!result_.checks.empty()) chosen_check().doubts = doubts;
     return !doubts.lacks_runs;
@@ -51,7 +54,10 @@ class DesignCandidate final : public Candidate {
     return false;
   }
 
-  bool refine() override { return begin_check(successors_.bolder()); }
+  bool refine() override try { return begin_check(successors_.bolder()); } catch (const RunsAreMissing&) {
+    lacks_runs_ = true;
+    return false;
+  }
 
   // Runs the present candidate, and keeps these runs in its check.
   std::optional<Sample> measure(SeedRange seeds, Hardware hardware) override {
@@ -59,6 +65,7 @@ class DesignCandidate final : public Candidate {
     if (!check.rules.is_stochastic) seeds.count = 1;  // All seeds give the same run.
     Design fresh = result_.designs[check.index];
     fresh.runs.clear();
+    fresh.has_all_seeds = false;
     const bool has_all_runs = tools_.fill(check.index, fresh, seeds, hardware);
     if (!has_all_runs) return std::nullopt;
     switch (hardware) {
@@ -79,8 +86,21 @@ class DesignCandidate final : public Candidate {
     const bool is_last_check_empty = present_check().design.runs.empty();  // A run for it was missing.
     if (is_last_check_empty) result_.checks.pop_back();
     if (result_.checks.empty()) return Ruling::untested;
-    if (const DesignCheck* const best = result_.best_check()) result_.chosen = best->index;
+    if (const DesignCheck* const best = result_.best_check()) {
+      result_.chosen = best->index;
+    } else if (goal_.in_runs) {
+      give_up_share();
+    }
     return chosen_check().doubts.ruling;
+  }
+
+  // Names the design that came closest. The few seeds of the search are no evidence for any share.
+  void give_up_share() {
+    const auto seen_share = [this](const DesignCheck& check) {
+      return runs_that_hold(goal_, check.judged()).lower_bound();
+    };
+    result_.chosen = std::ranges::max_element(result_.checks, {}, seen_share)->index;
+    result_.outcome = PlanOutcome::out_of_reach;
   }
 
   LongerRuns repeat_for_longer() override {
@@ -103,6 +123,7 @@ class DesignCandidate final : public Candidate {
 
   // Repeats the whole search, because a small change of a figure can move the best design far.
   NoisyRuns repeat_with_noise() override {
+    if (result_.is_share_refuted()) return {};
     const bool shares_link = has_flag(result_.designs[first_].runs.front(), common_figure::kSharesLink);
     if (!shares_link || !experiment::may_stay_in_step(tools_.config(first_))) return {};
     SearchResult noisy = tools_.repeat_with_noise(PlanSteps::search);

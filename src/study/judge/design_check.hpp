@@ -39,6 +39,8 @@ struct SearchResult {
   bool is_monotonic = true;                ///< false if the first figure both rises and falls over the first values
   bool gave_up = false;                    ///< whether the neighbour is over 1 % away
 
+  /// Whether the search has found designs, but new seeds have shown that none has the wanted share of the runs.
+  [[nodiscard]] bool is_share_refuted() const { return outcome == PlanOutcome::out_of_reach && !checks.empty(); }
   /// Returns the check of the design with this index, or null if the design has had none.
   [[nodiscard]] const DesignCheck* check_of(std::optional<std::size_t> index) const;
   /// The check of the design to use: the last one that was confirmed, or else the last one whose runs met the
@@ -60,7 +62,8 @@ class Successors {
   /// Returns a safer design, if there is one. \throws RunsAreMissing
   virtual std::optional<std::size_t> safer(Judge& judge) = 0;
   /// Returns a design between the best confirmed one and a better one that has failed, if there is one.
-  virtual std::optional<std::size_t> bolder() { return std::nullopt; }
+  /// \throws RunsAreMissing
+  virtual std::optional<std::size_t> bolder() = 0;
 };
 
 enum class PlanSteps : std::uint8_t { search, search_and_check };

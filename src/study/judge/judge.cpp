@@ -205,6 +205,7 @@ Ruling Judge::test_share(CandidateSource& source, SeedRange& seeds) {
 
 bool Judge::decide_by_means(CandidateSource& source, SeedRange seeds) {
   const std::uint64_t initial_count = seeds.count;
+  bool has_confirmed_one = false;
   while (true) {
     const Ruling ruling = test(source, seeds);
     if (ruling == Ruling::untested) return false;
@@ -215,15 +216,17 @@ bool Judge::decide_by_means(CandidateSource& source, SeedRange seeds) {
       seeds.count = std::min(2 * seeds.count, rules_.max_seeds);
       continue;
     }
-    // Accept `rare_fault`, `same_draws` and `confirmed`. A safer candidate would not remove the doubts that are left.
-    if (ruling >= Ruling::rare_fault) return true;
+    if (ruling == Ruling::confirmed) has_confirmed_one = true;
+    // Accept `rare_fault` and `same_draws`. A safer candidate would not remove the doubts that are left.
+    if (!has_confirmed_one && ruling >= Ruling::rare_fault) return true;
 
-    const bool has_safer_candidate = source.fall_back();
-    if (has_safer_candidate) {
+    const bool has_next_candidate = has_confirmed_one ? source.refine() : source.fall_back();
+    if (has_next_candidate) {
       rules_ = source.rules();
       seeds = {.first = seeds.end(), .count = initial_count};
       continue;
     }
+    if (has_confirmed_one) return true;
     // Give the last candidate the whole budget if faults strike by chance, so that one fault among a few seeds does not
     // refute it.
     const bool gets_whole_budget = allows_more_seeds && rules_.has_rare_faults && rules_.is_at_boundary;

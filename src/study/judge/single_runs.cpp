@@ -40,6 +40,15 @@ std::pair<bool, double> badness_of_run(const Goal& goal, const RunView& run) {
   return {!meets_goal_in_run(goal, run), worst};
 }
 
+std::uint64_t runs_to_leave_out(const Goal& goal, const Design& design) {
+  const std::uint64_t runs = design.runs.size();
+  const std::uint64_t tolerated = tolerated_misses(runs, goal.in_runs.value());
+  // All designs of a search share its few seeds, so one unlucky seed would reject them all. Leave out one more run
+  // there, if two remain. The new seeds then decide.
+  const bool spares_one_more = design.has_all_seeds && runs > tolerated + 2;
+  return tolerated + (spares_one_more ? 1 : 0);
+}
+
 }  // namespace
 
 RunShare runs_that_hold(const Goal& goal, const Design& design) {
@@ -58,7 +67,7 @@ std::optional<double> worst_tolerated_value(const Goal& goal, const Design& desi
   std::vector<std::pair<std::pair<bool, double>, std::size_t>> ranked;
   for (std::size_t i = 0; i < design.runs.size(); ++i) ranked.emplace_back(badness_of_run(goal, design.runs[i]), i);
   std::ranges::sort(ranked);
-  ranked.resize(ranked.size() - tolerated_misses(ranked.size(), goal.in_runs.value()));
+  ranked.resize(ranked.size() - runs_to_leave_out(goal, design));
 
   std::vector<double> values;
   for (const auto& [badness, index] : ranked) {

@@ -14,7 +14,7 @@ namespace stakemine::study {
 
 /// Leaves out as many of the worst runs as Goal::in_runs tolerates, and returns the worst value of the others. All
 /// requirements leave out the same runs. So these values meet their limits just if that share of the runs meets them
-/// all. Absent if one of the others lacks a result.
+/// all. Under the seeds of a search, it leaves out one more. Absent if one of the others lacks a result.
 [[nodiscard]] std::optional<double> worst_tolerated_value(const Goal& goal, const Design& design,
                                                           const Requirement& requirement);
 

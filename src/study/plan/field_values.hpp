@@ -2,8 +2,8 @@
 /// Chooses the values that a plan of one field tries.
 #pragma once
 
+#include "study/judge/field_plan.hpp"
 #include "study/judge/goal.hpp"
-#include "study/plan/field_plan.hpp"
 
 #include <cstddef>
 #include <optional>

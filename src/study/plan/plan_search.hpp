@@ -4,8 +4,8 @@
 /// so they can be followed again from a journal.
 #pragma once
 
+#include "study/judge/field_plan.hpp"
 #include "study/plan/design_runs.hpp"
-#include "study/plan/field_plan.hpp"
 
 namespace stakemine::study {
 

@@ -49,6 +49,7 @@ std::optional<std::size_t> SaferValues::safer(Judge& judge) {
 // Bisects between the best confirmed value and the nearest one before it that has failed.
 std::optional<std::size_t> SaferValues::bolder() {
   constexpr int kMaxBolderValues = 4;
+  if (!goal_.in_runs) return std::nullopt;  // For means, the steps of safer() are small enough.
   const Design& confirmed = result_.best_check()->design;
   const Design* rejected = nullptr;
   for (const DesignCheck& check : result_.checks) {

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "study/judge/design_check.hpp"
-#include "study/plan/field_plan.hpp"
+#include "study/judge/field_plan.hpp"
 
 namespace stakemine::study {
 

@@ -9,7 +9,9 @@
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <numbers>
+#include <numeric>
 #include <utility>
 
 namespace stakemine::study {
@@ -313,6 +315,21 @@ std::optional<std::size_t> SizingSearch::with_more_slack(Goal& stricter, const D
 // Tries the point with a margin on each of its time limits, and returns the index of that design.
 std::size_t SizingSearch::with_longer_limits(DesignPoint point) {
   for (std::size_t axis = 0; axis < point.size(); ++axis) point[axis] = space_.axes()[axis].with_margin(point[axis]);
+  return index_after_trying(point);
+}
+
+// Tries the confirmed design with each range moved halfway to the rejected one, and returns the index of that design.
+std::size_t SizingSearch::halfway(std::size_t rejected, std::size_t confirmed) {
+  DesignPoint point = points_[confirmed];
+  for (std::size_t axis = 0; axis < point.size(); ++axis) {
+    const SearchAxis& range = space_.axes()[axis];
+    if (!range.is_range()) continue;
+    point[axis] = range.value_at(std::midpoint(range.position(points_[rejected][axis]), range.position(point[axis])));
+  }
+  return index_after_trying(point);
+}
+
+std::size_t SizingSearch::index_after_trying(const DesignPoint& point) {
   try_points({point});
   const auto found = std::ranges::find(points_, point);
   return static_cast<std::size_t>(found - points_.begin());
@@ -331,13 +348,15 @@ void SizingSearch::check() {
     return with_more_slack(stricter, failed);
   };
   const DesignTools tools = tools_of_plan(*task_, result_);
-  NextBestDesigns successors{goal_, tools, result_, propose};
+  NextBestDesigns successors{
+      goal_, tools, result_, {.safer = propose, .between = std::bind_front(&SizingSearch::halfway, this)}};
   const bool has_all_runs = check_designs(goal_, tools, successors, result_);
   if (!has_all_runs) throw RunsAreMissing{};
 }
 
 // Sets the outcome, and lists the ranges at whose end the chosen design lies.
 void SizingSearch::conclude() {
+  if (result_.is_share_refuted()) return;
   result_.outcome = PlanOutcome::out_of_reach;
   if (!result_.chosen) return;
   const std::vector<SearchAxis>& axes = space_.axes();

@@ -63,6 +63,8 @@ class SizingSearch {
   void try_other_limits();
   std::optional<std::size_t> with_more_slack(Goal& stricter, const DesignCheck& failed);
   std::size_t with_longer_limits(DesignPoint point);
+  std::size_t halfway(std::size_t rejected, std::size_t confirmed);
+  std::size_t index_after_trying(const DesignPoint& point);
   void check();
   void conclude();
 

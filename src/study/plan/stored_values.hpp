@@ -4,8 +4,8 @@
 
 #include "stakemine/study/journal.hpp"
 
+#include "study/judge/field_plan.hpp"
 #include "study/judge/goal.hpp"
-#include "study/plan/field_plan.hpp"
 
 namespace stakemine::study {
 

@@ -256,9 +256,7 @@ Violations study_folder_violations(const SourceFile& file) {
                                                   {"study/scale/evaluate/", 4}, {"study/scale/explain/", 5},
                                                   {"study/scale/decide/", 6},   {"study/scale/", 7},
                                                   {"study/plan/", 3},           {"report/answer/", 3}};
-  static const std::map<std::string, std::string> kOwners{{"stored_outcome(", "src/study/runs/"},
-                                                          {"stored_measure(", "src/study/runs/"},
-                                                          {"ruling_on(", "src/study/"},
+  static const std::map<std::string, std::string> kOwners{{"ruling_on(", "src/study/"},
                                                           {"Constraint::of(", "src/study/judge/"}};
   if (!file.path.starts_with("src/")) return {};
   Violations found;

@@ -45,7 +45,7 @@ using Violations = std::vector<std::string>;
 /// A public header belongs to the subfolder that has a source of its name.
 [[nodiscard]] Violations report_folder_violations(const std::vector<SourceFile>& files);
 /// The same for src/study, whose layers are `batch`, `runs`, `judge`, and the two searches `plan` and `scale`. It also
-/// finds wording that includes a search, a ruling outside the judge, and a record that is decoded outside `runs`.
+/// finds wording that includes a search, and a ruling outside the judge.
 [[nodiscard]] Violations study_folder_violations(const SourceFile& file);
 /// Finds libraries in the wrong modules (nlohmann/json, Asio, TBB), third-party headers in public headers, threads and
 /// clocks in families, and a missing header of fmt that only its older versions forgive.

@@ -173,7 +173,6 @@ TEST(StudyFolderRule, RefusesIncludesAndCallsAgainstTheLayers) {
   EXPECT_EQ(count("src/study/runs/a.cpp", "#include \"study/judge/b.hpp\"\n"), 1U);
   EXPECT_EQ(count("src/report/answer/a.cpp", "#include \"study/plan/b.hpp\"\n"), 1U);
   EXPECT_EQ(count("src/report/answer/a.cpp", "return study::ruling_on(leads);\n"), 1U);
-  EXPECT_EQ(count("src/study/plan/a.cpp", "return stored_outcome(values[1]);\n"), 1U);
 }
 
 TEST(LibraryRule, AllowsEachLibraryOnlyInItsModules) {

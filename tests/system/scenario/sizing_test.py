@@ -219,7 +219,7 @@ class Goal(Case):
         self.study("plan", axes=axes, seed=2, repetitions=1, require=[f"round_s <= {limit}", "lost_share <= 0"])
         (check,) = (finding for finding in self.read("plan/findings.json") if finding["topic"] == "check")
         self.assertEqual(check["rank"], "answer")
-        self.assertTrue(check["clause"].endswith(f"misses round_s <= {limit}."), check)
+        self.assertRegex(check["clause"], rf"it misses round_s <= {limit} with [\d.]+ s\.$")
 
     def test_a_design_that_never_reaches_its_stop_is_out(self):
         rounds = {"name": "length", "pointer": "/rounds", "values": [1, 4]}

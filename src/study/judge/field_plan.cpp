@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "study/plan/field_plan.hpp"
+#include "study/judge/field_plan.hpp"
 
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/digest.hpp"
