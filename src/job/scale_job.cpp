@@ -156,8 +156,7 @@ ScaleReport examine_curve(const study::ScaleStudy& study, study::Journal& journa
       show_progress(options, {.what = "repeating sizes for longer", .share = {}});
       return;
     }
-    show_progress(
-        options, {.what = progress_text(progress), .share = progress.share(), .is_rough = true, .tries_designs = true});
+    show_progress(options, {.what = progress_text(progress), .share = progress.share(), .tries_designs = true});
   };
   show_progress(options, {.what = "", .share = 0, .begins_part = true});
   show({}, 0);

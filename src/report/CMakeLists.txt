@@ -33,7 +33,7 @@ stakemine_module(NAME report
     answer/run_pay.cpp
     answer/run_rows.cpp
     answer/scale.cpp
-    answer/scale_curve.cpp
+    answer/best_curve.cpp answer/scale_curve.cpp
     answer/scale_decision.cpp
     answer/scale_size.cpp
     answer/stress.cpp

@@ -75,6 +75,8 @@ ScaleFits fit_scale(const ScaleStudy& study, std::span<const TrialRecord> record
   for (auto* const points : {&speed_ups, &flop, &shards}) *points = distinct_observations(*points);
   ScaleFits fits;
   fits.kind = kind_of(flop.empty() ? shards : flop);
+  // An asynchronous round has a fixed number of updates. If each keeps its work, the job grows with the nodes.
+  if (study.base().protocol.is_asynchronous() && fits.kind == ScalingKind::strong) fits.kind = ScalingKind::weak;
   fits.universal = statistics::fit_universal_scalability(speed_ups);
   fits.amdahl = statistics::fit_amdahl(speed_ups);
   fits.has_unlike_medians = differ_by_size(log_medians);

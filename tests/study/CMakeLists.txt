@@ -12,7 +12,7 @@ if(NOT STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the 
                  imbalance new_seeds studies_agree remedies brute_force long_runs designs goal_laws decisions
                  stated_facts config_hints decision_guarantees decision_quality size_of_job random_rounding
                  starting_settings decided_lines large_studies harmless standard_designs share_of_runs
-                 common_options)
+                 common_options fewest_nodes)
     add_test(NAME study.${script} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${script}_test.py $<TARGET_FILE:stakemine>)
     set_tests_properties(study.${script} PROPERTIES TIMEOUT 600)
   endforeach()

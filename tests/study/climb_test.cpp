@@ -32,7 +32,7 @@ bool has_values(const AppliedDesign& design, const NamedValues& values) {
 
 class TableOfTimes final : public Screening {
  public:
-  explicit TableOfTimes(const ScaleStudy& study) : Screening(study, study.sizes().back()) {}
+  explicit TableOfTimes(const ScaleStudy& study) : Screening(study, study.sizes().back(), Budget{study, 0}) {}
 
   SettingMenu* menu(std::uint64_t nodes) override {
     if (menus_.contains(nodes)) return &menus_.at(nodes);
@@ -46,6 +46,7 @@ class TableOfTimes final : public Screening {
   std::function<double(double)> written_round_s = [](double nodes) { return 1000 / nodes; };
   std::vector<Effect> effects;
   NamedValues vetoed;
+  NamedValues drops_results;
 
  private:
   static Probe run_of(double round_s) {
@@ -62,10 +63,15 @@ class TableOfTimes final : public Screening {
     double round_s = written_round_s(static_cast<double>(design.nodes));
     for (const Effect& effect : effects)
       if (has_values(applied(design), effect.values)) round_s *= effect.factor;
-    return {run_of(round_s)};
+    Probe run = run_of(round_s);
+    run.trial = std::hash<std::string>{}(std::to_string(design.nodes) + applied(design).text);
+    run.simulated_messages = 1;
+    run.bytes_of_chunk = 1000;
+    run.bytes_of_shard = !drops_results.empty() && has_values(applied(design), drops_results) ? 500 : 1000;
+    return {run};
   }
-  std::vector<Neighbour> worth_screening(const Screened&, const ScaleDesign&,
-                                         std::vector<Neighbour> neighbours) override {
+  std::vector<Neighbour> worth_screening(const Screened&, const ScaleDesign&, std::vector<Neighbour> neighbours,
+                                         Account&) override {
     return neighbours;
   }
 
@@ -84,7 +90,8 @@ ScaleStudy study_of_two_sizes(const std::string& further_sections = "") {
 class SearchOnTable : public testing::Test {
  protected:
   ScaleDesign end_of_climb(Climb::Vetoes vetoes = Climb::Vetoes::obeyed) {
-    return Climb{table, {}, DesignRole::setting, vetoes}.from({4}).design;
+    Account account{INFINITY};
+    return Climb{table, {}, DesignRole::setting, vetoes, account}.from({4}).design;
   }
   bool has_finalist(const std::vector<Screened>& finalists, const NamedValues& values) {
     return std::ranges::any_of(
@@ -127,6 +134,35 @@ TEST_F(SearchOnTable, OnlyAClimbThatIgnoresVetoesEndsAtAVetoedDesign) {
 TEST_F(SearchOnTable, TheClimbTakesNoTradeOff) {
   table.effects = {{{{Setting::quorum, "0.9"}}, 0.1}};
   EXPECT_EQ(end_of_climb(), ScaleDesign{64});
+}
+
+TEST_F(SearchOnTable, TheClimbStopsWhenItsAccountIsSpent) {
+  table.effects = {{{by_speed}, 0.5}, {{guided, prefetch}, 0.5}};
+  const auto spent_with = [&](double messages) {
+    Account account{messages};
+    (void)Climb{table, {}, DesignRole::setting, Climb::Vetoes::obeyed, account}.from({4});
+    return account.spent();
+  };
+  EXPECT_GT(spent_with(INFINITY), 60);
+  EXPECT_LT(spent_with(10), 25);
+}
+
+// Plants the fault in each setting in turn: its runs are fast, because they drop half of the results.
+TEST(SingleShards, NoSettingThatDropsResultsBecomesAFinalist) {
+  const ScaleStudy study = study_of_two_sizes(R"(, "protocol": {"dispatch": {"chunk": 1}, "deadline": 100})");
+  TableOfTimes menus{study};
+  std::size_t declared_harmless = 0;
+  for (const Neighbour& neighbour : menus.menu(64)->neighbours({64})) {
+    if (menus.applied(neighbour.design).role != DesignRole::setting) continue;
+    ++declared_harmless;
+    TableOfTimes table{study};
+    table.drops_results = {neighbour.step.front()};
+    table.effects = {{table.drops_results, 0.1}};
+    for (const Screened& finalist : find_finalists(table).settings)
+      EXPECT_FALSE(has_values(table.applied(finalist.design), table.drops_results)) << neighbour.step.front().value;
+    EXPECT_EQ(table.screen(neighbour.design).role, DesignRole::trade_off) << neighbour.step.front().value;
+  }
+  EXPECT_GT(declared_harmless, 10U);
 }
 
 TEST_F(SearchOnTable, AStandardDesignLeadsIfItsSettingsGainOnlyTogether) {

@@ -191,8 +191,6 @@ void StudyTerminal::show(const report::StudyProgress& progress) {
     if (progress.what.empty()) return;
     if (!progress.share) {
       line.note(progress.what);
-    } else if (progress.is_rough) {
-      line.rough_step(*progress.share, progress.what);
     } else {
       line.step(*progress.share, progress.what);
     }

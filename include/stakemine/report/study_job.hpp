@@ -18,7 +18,6 @@ struct StudyProgress {
   std::string what;             ///< such as "run 3 of 40"; may be empty
   std::optional<double> share;  ///< of the current part of the work, in [0, 1]; absent if its amount is not known
   bool begins_part = false;     ///< `share` is then what an earlier process has finished
-  bool is_rough = false;        ///< `share` does not grow evenly, so it tells no time that is left
   bool tries_designs = false;   ///< the runs of this part have other sizes or settings than the user has written
 };
 

@@ -37,9 +37,17 @@ struct StudyResult {
   }
 };
 
+/// A further column of the trials, which is the same for all trials of a cell.
+struct CellColumn {
+  std::string name;
+  std::vector<std::string> texts;  ///< [cells]
+};
+
 /// One row per trial: the axes, repetition, seed, digest and measures. Trials without a record have no row; the row of
 /// a failed trial has no digest and no measures.
 void write_trials_csv(std::ostream& out, const StudyResult& study);
+/// The same, with further columns at the end.
+void write_trials_with(std::ostream& out, const StudyResult& study, const std::vector<CellColumn>& further);
 
 /// One row per cell and measure: the axes, `measure`, `count`, `mean`, `median`, `deviation` and the 95 % intervals of
 /// the mean (`student_low`, `student_high`, `bootstrap_low`, `bootstrap_high`). With a baseline, also the paired

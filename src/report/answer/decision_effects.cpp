@@ -51,6 +51,17 @@ Clause harms_of_settings(const ScaleReport& report, const DecisionLine& line) {
   return figures.empty() ? Clause{} : say("Worse than as written: {}.", join_clauses(figures, "; "));
 }
 
+// Quotes a single warning. Several would fill the screen, and a run of the design prints them.
+Clause new_warnings_of_line(const DecisionLine& line) {
+  std::vector<experiment::RunNote> warnings = line.side_effects.new_warnings;
+  std::erase_if(warnings, [](const experiment::RunNote& warning) { return is_always_stated(warning); });
+  if (warnings.empty()) return {};
+  if (warnings.size() == 1) return say("New warning `{}`: {}.", warnings.front().kind, warnings.front().text);
+  std::vector<std::string> kinds;
+  for (const experiment::RunNote& warning : warnings) kinds.push_back("`" + warning.kind + "`");
+  return say("New warnings, which its run explains: {}.", listed_words(kinds));
+}
+
 // Names the size of the table at which the settings of the line save the most work. It is empty if they save none.
 Clause work_saved_at_other_size(const ScaleReport& report, const DecisionLine& line) {
   Clause text;
@@ -134,7 +145,10 @@ std::string throughput_words(const ScaleReport& report, double throughput) {
 Clause throughput_of_line(const ScaleReport& report, const DecisionLine& line) {
   if (!is_ranked_by_throughput(report)) return {};
   Clause text = say("Its throughput is {}", throughput_words(report, line.throughput));
-  if (const study::CurvePoint* const smaller = next_smaller_size(*report.search.decision, line))
+  // A further line is compared with the decision, and not with its own smaller size.
+  const study::Decision& decision = *report.search.decision;
+  const study::CurvePoint* const smaller = &line == &*decision.own ? next_smaller_size(decision, line) : nullptr;
+  if (smaller != nullptr)
     text += say(", {} that of {}{}", factor_text(line.throughput / smaller->throughput), plural(smaller->nodes, "node"),
                 line.design.set.empty() ? "" : " with the same changes");
   return text += ".";
@@ -145,8 +159,7 @@ std::vector<Clause> side_effects_of_line(const ScaleReport& report, const Decisi
   for (const auto& [harm, nodes] : line.side_effects.harms_of_size)
     if (!is_always_stated(report, harm))
       notes.push_back(say("Worse than with {}: {}.", plural(nodes, "node"), changed_figure(harm)));
-  for (const experiment::RunNote& warning : line.side_effects.new_warnings)
-    if (!is_always_stated(warning)) notes.push_back(say("New warning `{}`: {}.", warning.kind, warning.text));
+  notes.push_back(new_warnings_of_line(line));
   return notes;
 }
 
@@ -157,6 +170,10 @@ Clause reason_without_gain(const ScaleReport& report, const DecisionLine& line) 
   const study::CurvePoint& written = *line.as_written;
   const bool saves_time = written.time_s > (1 + study::kLeastDifference) * design.time_s;
   if (saves_time) return reason_with_small_gain(report, line, written.time_s);
+  // Its rounds may be longer only because they hold more work.
+  if (is_ranked_by_throughput(report) && written.throughput > 0 &&
+      line.throughput > (1 + study::kNotableDrift) * written.throughput)
+    return say("It does {} the useful work in a second.", factor_text(line.throughput / written.throughput));
   const bool is_slower = design.time_s > (1 + study::kLeastDifference) * written.time_s;
   Clause fact =
       design.set.size() == 1 ? "The change saves no time in these runs" : "The changes save no time in these runs";

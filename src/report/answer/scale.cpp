@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Makes the second half of a scaling study's result: its bottleneck, and the changes that were simulated.
 #include "experiment/summary/equal_miners.hpp"
+#include "report/answer/best_curve.hpp"
 #include "report/answer/change_names.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
@@ -238,6 +239,7 @@ std::string measured_on(const study::LimitGain& gain) {
 Findings with_advice(const ScaleReport& report, Findings findings, const std::string& folder) {
   if (!report.seeks_advice || report.is_in_real_time) return findings;
   findings.add_warning("noise", noise_warning(report));
+  if (report.search.decision != nullptr) add_best_curve(report, findings);
   add_bottleneck(report, findings);
   add_decided_lines(report, folder, findings);
   if (report.search.sizes.empty()) {

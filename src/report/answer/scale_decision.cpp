@@ -42,6 +42,14 @@ Clause promise_of_line(const ScaleReport& report, const DecisionLine& line) {
   return promise_of_design(report, line.design, line.long_run_s);
 }
 
+Clause faster_design(const DecisionLine& line) {
+  if (!line.faster) return {};
+  const study::FasterDesign& faster = *line.faster;
+  std::string settings = faster.has_same_settings ? "with these settings" : "with other settings";
+  if (faster.set.empty()) settings = "as written";
+  return say("{} {} are only {} faster.", plural(faster.nodes, "node"), settings, format_percent(faster.gain - 1));
+}
+
 std::string time_as_written(const ScaleReport& report, const study::CurvePoint& written) {
   return fmt::format("as written: {}{}", decided_time(report, written.time_s),
                      written.lost_work > 0 ? ", losing " + format_percent(written.lost_work) : "");
@@ -55,12 +63,22 @@ Clause why_undecided(const ScaleReport& report, const study::Decision& decision)
              plural(decision.max_rounds, "round"));
 }
 
-config::Value values_of_design(const DecidedDesign& design, const char* file) {
+config::Value values_by_pointer(const std::vector<config::Override>& changes) {
   config::Value set = config::Value::make_object();
-  for (const config::Override& change : design.set) set.set(config::pointer_of(change.path), change.value);
+  for (const config::Override& change : changes) set.set(config::pointer_of(change.path), change.value);
+  return set;
+}
+
+config::Value values_of_faster(const std::optional<study::FasterDesign>& faster) {
+  if (!faster) return {};
+  return config::Value::make_object(
+      {{"nodes", faster->nodes}, {"set", values_by_pointer(faster->set)}, {"times_as_fast", faster->gain}});
+}
+
+config::Value values_of_design(const DecidedDesign& design, const char* file) {
   return config::Value::make_object({{"config", file},
                                      {"nodes", design.nodes},
-                                     {"set", set},
+                                     {"set", values_by_pointer(design.set)},
                                      {"rounds", design.rounds},
                                      {"time_s", design.time_s},
                                      {"low", design.interval ? config::Value{design.interval->low} : config::Value{}},
@@ -96,14 +114,16 @@ class LineWriter {
       : report_(report), folder_(std::move(folder)), findings_(findings) {}
 
   void add(const LineNames& names, const Clause& sentence, const DecidedDesign& design,
-           const std::vector<Clause>& notes) const {
+           const std::vector<Clause>& notes, const DecisionLine* line = nullptr) const {
     config::Value values = values_of_design(design, names.file);
+    values.set("faster", line != nullptr ? values_of_faster(line->faster) : config::Value{});
     const std::shared_ptr<const study::Decision>& decision = report_.search.decision;
     values.set("lacked_memory", decision != nullptr && decision->runs_without_memory > 0);
     findings_.add_titled_answer(
         std::string{names.title},
         {.topic = std::string{names.topic}, .rank = FindingRank::answer, .clause = sentence, .values = values});
     findings_.add(table_of_settings(design.set, naming_of(report_)), FindingRank::basis);
+    if (line != nullptr) findings_.add(names.topic, FindingRank::basis, faster_design(*line));
     findings_.add(names.topic, FindingRank::basis, join_clauses(notes, " "));
     const std::string program =
         folder_.empty() ? std::filesystem::path{program_name()}.filename().string() : program_name();
@@ -127,14 +147,14 @@ class LineWriter {
     const std::string before = line.as_written ? " (" + time_as_written(report_, *line.as_written) + ")" : "";
     const Clause promise = say("{}{}.", promise_of_line(report_, line), before);
     add(kOwnLine, join_clauses({promise, throughput_of_line(report_, line)}, " "), line.design,
-        notes_on_decision(report_, decision));
+        notes_on_decision(report_, decision), &line);
   }
 
   void add_further(const LineNames& names, const std::optional<DecisionLine>& line) const {
     if (!line) return;
     const Clause promise = say("{}.", promise_of_line(report_, *line));
     add(names, join_clauses({promise, throughput_of_line(report_, *line)}, " "), line->design,
-        notes_on_line(report_, *line));
+        notes_on_line(report_, *line), &*line);
   }
 
  private:
@@ -152,7 +172,7 @@ DecisionCard gain_card(const ScaleReport& report, const DecisionLine& line) {
     return {"Gain", factor_text(line.throughput / written.throughput), "in useful work a second; " + note};
   }
   if (!line.design.set.empty()) return {"Gain", "no comparison", "as written, this size does not always finish"};
-  if (report.search.peak && std::isfinite(report.search.peak->gain))
+  if (report.search.peak && std::isfinite(report.search.peak->gain) && report.search.peak->gain > 1)
     return {"Gain", factor_text(report.search.peak->gain), "over the best size that you listed"};
   return {"Gain by other settings", "none", "yours stay as written"};
 }

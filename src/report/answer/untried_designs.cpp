@@ -52,6 +52,12 @@ void add_untried(const study::Decision& decision, Naming naming, Findings& findi
         say("{} (too slow to simulate without `--budget {}`)", untried_words(decision.too_slow, naming),
             budget_word(std::ranges::min(decision.too_slow, {}, &study::Untried::needed_budget).needed_budget)),
         "untried");
+  constexpr double kNotablyOver = 1.5;
+  if (decision.spent_share > kNotablyOver)
+    findings.add("limit", FindingRank::line,
+                 fmt::format("the search needed {:.1f} times its `--budget`, to give each finalist a whole run",
+                             decision.spent_share),
+                 "budget");
   if (decision.unlisted_changes > 0)
     findings.add("limit", FindingRank::detail,
                  say("{} that may gain; a larger `--budget` confirms and lists more",

@@ -11,6 +11,7 @@
 #include "experiment/summary/assumed_values.hpp"
 #include "experiment/summary/long_shards.hpp"
 #include "report/answer/assumed_work.hpp"
+#include "report/answer/best_curve.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/missed_faults.hpp"
 #include "report/answer/scale_curve.hpp"
@@ -445,7 +446,8 @@ void write_scale_files(const StudyDirectory& directory, const ScaleStudy& study,
   const StudyFiles files{directory, whole};
   files.write("scale.json", write_scale_options, study);
   files.write("config.json", [&](std::ostream& out) { out << resolved_config; });
-  files.write("scale.csv", write_trials_csv, report.network);
+  files.write("scale.csv",
+              [&](std::ostream& out) { write_trials_with(out, report.network, columns_of_best_curve(report)); });
   files.write("summary.csv", write_summary_csv, report.network);
   files.write("limits.csv", write_limits_csv, report);
   for (NamedHash& file : write_scale_advice(directory, study, report.search)) whole.files.push_back(std::move(file));

@@ -31,9 +31,14 @@ void head_with_axes(CsvWriter& csv, const StudyResult& study, const std::vector<
 }  // namespace
 
 void write_trials_csv(std::ostream& out, const StudyResult& study) {
+  write_trials_with(out, study, {});
+}
+
+void write_trials_with(std::ostream& out, const StudyResult& study, const std::vector<CellColumn>& further) {
   CsvWriter csv{out};
   std::vector<std::string> columns{"repetition", "seed", "digest"};
   columns.insert(columns.end(), study.measures.begin(), study.measures.end());
+  for (const CellColumn& column : further) columns.push_back(column.name);
   head_with_axes(csv, study, columns);
   for (std::size_t row = 0; row < study.records.size(); ++row) {
     const TrialRecord& record = study.records[row];
@@ -43,6 +48,7 @@ void write_trials_csv(std::ostream& out, const StudyResult& study) {
     csv.cell(trial.seed);
     csv.cell(record.digest);
     for (const std::optional<double>& value : study.values[row]) csv.cell(value);
+    for (const CellColumn& column : further) csv.cell(column.texts[trial.cell]);
     csv.end_row();
   }
 }

@@ -89,11 +89,6 @@ void Progress::step(double share, std::string_view what) {
   });
 }
 
-void Progress::rough_step(double share, std::string_view what) {
-  latest_.what = what;
-  update(share, [&](double /*elapsed_s*/) { return fmt::format("{:.0f} %, {}", std::floor(100 * share), what); });
-}
-
 void Progress::note(std::string_view what) {
   if (style_.form == ProgressStyle::Form::silent) return;
   latest_.share.reset();

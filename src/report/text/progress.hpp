@@ -42,8 +42,6 @@ class Progress {
   /// Shows progress that is not counted in rounds. \param share finished part of the work, in [0, 1]. \param what a
   /// short description of the last step.
   void step(double share, std::string_view what);
-  /// The same for a share that does not grow evenly. It tells no time that is left.
-  void rough_step(double share, std::string_view what);
   /// Shows work whose amount is not known: one line that changes on a terminal, elsewhere a line every five seconds.
   void note(std::string_view what);
   /// Call it several times a second. If a terminal has shown nothing new for a second, this says what is going on, and

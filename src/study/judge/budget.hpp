@@ -9,10 +9,12 @@
 
 #include <algorithm>
 #include <cmath>
+#include <set>
+#include <span>
 
 namespace stakemine::study {
 
-inline constexpr double kMinDefaultBudget = 4e6;
+inline constexpr double kMinDefaultBudget = 1e7;
 
 class Budget {
  public:
@@ -31,13 +33,38 @@ class Budget {
   [[nodiscard]] double of_sample() const { return total_ / kSamples; }
   /// For further seeds that confirm a design, for one longer run, or for the further changes in advice.json.
   [[nodiscard]] double of_extras() const { return total_ / kExtras; }
+  /// For all climbs that lead to the finalists.
+  [[nodiscard]] double of_climbs() const { return kClimbsShare * total_; }
+  /// For the climbs at fewer nodes, for the trade-offs of one winner, or for the single changes in advice.json.
+  [[nodiscard]] double of_side_search() const { return total_ / kSideSearches; }
 
  private:
-  static constexpr double kCurvesOfBudget = 10;  // the default budget, as a multiple of the messages of the curve
-  static constexpr double kSamples = 40;
-  static constexpr double kExtras = 10;
+  static constexpr double kCurvesOfBudget = 25;  // the default budget, as a multiple of the messages of the curve
+  static constexpr double kSamples = 100;
+  static constexpr double kExtras = 25;
+  static constexpr double kClimbsShare = 0.4;
+  static constexpr double kSideSearches = 20;
 
   double total_;
+};
+
+/// Holds the share of one search. It pays once for each run that this search has asked for, even if another one has
+/// simulated that run before, so its balance does not depend on the order of the searches.
+class Account {
+ public:
+  explicit Account(double messages) : limit_(messages) {}
+
+  void charge(std::span<const Probe> runs) {
+    for (const Probe& run : runs)
+      if (paid_.insert(run.trial).second) spent_ += std::round(run.simulated_messages);
+  }
+  [[nodiscard]] bool is_spent() const { return spent_ >= limit_; }
+  [[nodiscard]] double spent() const { return spent_; }
+
+ private:
+  double limit_;
+  double spent_ = 0;
+  std::set<std::uint64_t> paid_;
 };
 
 /// Counts the messages of a whole run.

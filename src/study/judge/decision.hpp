@@ -18,6 +18,7 @@ namespace stakemine::study {
 struct LongRun;
 
 inline constexpr std::string_view kStragglerLimit = "stragglers";
+inline constexpr std::string_view kDeadlineLimit = "the deadline";
 
 /// Holds the means of one size under the seeds of the curve.
 struct CurvePoint {
@@ -30,6 +31,22 @@ struct CurvePoint {
   double throughput = 0;  ///< the useful work in a second, as in Probe::rated_work()
   double missed_ratings = 0;
   double wrong_share = 0;  ///< the share of the delivered work that is of no use
+};
+
+/// Holds the best of the designs that were simulated at one listed size.
+struct BestPoint {
+  enum class Settings : std::uint8_t { as_written, of_decision, of_fastest };
+  Settings settings = Settings::as_written;
+  CurvePoint point{};
+  std::optional<double> written_s{};  ///< the time as written; absent if a run fails, or misses the target
+};
+
+/// Names a design with more nodes than a line, which is slightly faster.
+struct FasterDesign {
+  std::uint64_t nodes = 0;
+  std::vector<config::Override> set{};
+  double gain = 1;  ///< in useful work a second, or in the time to the target
+  bool has_same_settings = false;
 };
 
 /// Holds a figure in which a line is clearly worse than a listed size as written.
@@ -77,6 +94,7 @@ struct DecisionLine {
   /// The time in which the outages settle, if its runs are shorter and code of the user's prevents longer ones.
   std::optional<double> untested_horizon_s{};
   bool may_lack_margin = false;  ///< it sets a time limit, and its runs warn that real links would lose packets
+  std::optional<FasterDesign> faster{};
 };
 
 /// Describes a run of the search that has failed, usually in a rule of the user's.
@@ -114,6 +132,9 @@ struct Decision {
   std::map<std::string, std::vector<std::string>> slow_parts{};
   std::vector<FailedRun> failed_runs{};  ///< the one with the fewest changes first
   std::vector<CurvePoint> as_written{};  ///< each listed size with a result, ascending; empty with a target
+  std::vector<BestPoint> best_curve{};   ///< each listed size with a result, ascending
+  std::uint64_t fastest_nodes = 0;       ///< the size of BestPoint::Settings::of_fastest
+  double spent_share = 0;                ///< of the budget; above 1 if that is too small for the races
   bool counts_flop = false;              ///< otherwise a throughput counts shards
   bool misses_all_ratings = false;       ///< as written, at every listed size that does work
 };

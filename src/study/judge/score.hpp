@@ -17,6 +17,8 @@ namespace stakemine::study {
 
 /// Each changed setting must gain this factor, and so must ten times the nodes.
 inline constexpr double kGainPerChange = 1.04;
+/// A design with fewer nodes takes the place of the winner if it needs at most so many times as long.
+inline constexpr double kNearlyAsFast = 1.05;
 /// A further line of the answer must gain this factor over the decision.
 inline constexpr double kGainOfFurtherLine = 1.25;
 

@@ -78,6 +78,14 @@ void store_wait_figures(const experiment::WaitReport& waits, double rounds, Figu
   store_figure(figures, "wait_exchange_s", waits.exchange_s / rounds);
 }
 
+void store_bytes_of_results(const experiment::Summary& summary, double useful_shards, Figures& figures) {
+  if (!summary.hub || useful_shards <= 0) return;
+  const auto bytes = static_cast<double>(summary.hub->bytes_to_hub);
+  store_figure(figures, probe_figure::kBytesOfShard, bytes / useful_shards);
+  if (!summary.dispatch || summary.dispatch->chunks == 0) return;
+  store_figure(figures, probe_figure::kBytesOfChunk, bytes / static_cast<double>(summary.dispatch->chunks));
+}
+
 // Counts the changes of the model, the committed rounds and the ratings that arrived in time.
 double count_probe_decisions(const experiment::Summary& summary) {
   double decisions = static_cast<double>(summary.rounds) - static_cast<double>(summary.rounds_without_update);
@@ -174,7 +182,10 @@ std::optional<Probe> probe_of(const TrialRecord& record) {
                .missed_ratings = missed_ratings,
                .round_trip_s = value(probe_figure::kRoundTrip),
                .hub_utilisation = hub_utilisation,
-               .trial = record.trial};
+               .trial = record.trial,
+               .simulated_messages = value("messages") * record.figure(common_figure::kRounds).value_or(1),
+               .bytes_of_shard = record.figure(probe_figure::kBytesOfShard),
+               .bytes_of_chunk = record.figure(probe_figure::kBytesOfChunk)};
 }
 
 double Probe::wait_s(std::string_view column) const {
@@ -206,6 +217,7 @@ Figures measure_scale_run(const ScaleStudy& study, const experiment::ExperimentC
   const RunWork work = work_of(summary);
   const double flop_or_shards = work.useful_flop > 0 ? work.useful_flop : work.useful;
   store_figure(figures, kWork, flop_or_shards / rounds);
+  store_bytes_of_results(summary, work.useful, figures);
   store_figure(figures, kDecisions, count_probe_decisions(summary));
   if (study.options().cost) store_figure(figures, kCost, study.options().cost(summary));
   if (kept_shards > 0) store_figure(figures, kCommittedShare, work.useful / kept_shards);

@@ -50,6 +50,9 @@ struct Probe {
   double round_trip_s = 0;                  ///< as longest_round_trip_s()
   double hub_utilisation = 0;               ///< the highest among the coordinator's processor and its two directions
   std::uint64_t trial = 0;                  ///< the number of its record
+  double simulated_messages = 0;            ///< of the whole run; those of a miniature are not enlarged
+  /// The bytes that reach the coordinator, for each useful shard and for each chunk that it has handed out.
+  std::optional<double> bytes_of_shard{}, bytes_of_chunk{};
 
   /// The lost share of the work.
   [[nodiscard]] double lost_work() const { return lost_work_share.value_or(lost_share); }
@@ -78,6 +81,8 @@ inline constexpr const char* kUntimed = "/untimed_messages";
 inline constexpr const char* kTargetFigure = "/target_figure";
 inline constexpr const char* kIdleGroup = "/idle_group";
 inline constexpr const char* kRoundTrip = "/round_trip_s";
+inline constexpr const char* kBytesOfShard = "/bytes_of_shard";
+inline constexpr const char* kBytesOfChunk = "/bytes_of_chunk";
 }  // namespace probe_figure
 
 /// Returns the figures of scale.csv by the names of their columns, and those of the search.

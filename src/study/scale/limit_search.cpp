@@ -156,6 +156,7 @@ class StudySearch {
     designs.name_untried(found.decision);
     found.decision.runs_without_memory = probes_.runs_without_memory();
     found.decision.failed_runs = probes_.failed_runs();
+    found.decision.spent_share = probes_.simulated_messages() / probes_.budget().total();
 
     // Give each size its remedies. If any size reaches the target, drop the remedies that reach it under no seed,
     // because it is no use to miss the target sooner.
@@ -233,6 +234,11 @@ const LimitGain* bottleneck_of(std::span<const LimitGain> limits) {
   // Find the limit with the largest gain.
   const auto best = std::ranges::max_element(limits, {}, counted_gain);
   if (best == limits.end() || counted_gain(*best) < kLeastGain) return nullptr;
+
+  // Blame a deadline that explains most of that gain. Other reliefs then gain because they let the work arrive in time.
+  const auto deadline = std::ranges::find(limits, kDeadlineLimit, &LimitGain::limit);
+  const double main_part = std::max(kLeastGain, std::sqrt(counted_gain(*best)));
+  if (deadline != limits.end() && significant_gain(*deadline) >= main_part) return &*deadline;
 
   // Prefer a cause of the best limit, if it gains nearly as much: stragglers cause a source of mismatch, such a source
   // causes the mismatch, and too few shards cause the rounding.

@@ -266,7 +266,7 @@ void add_direct_exchanges(const Draft& draft, SettingValues& values) {
     if (draft.has_shards() && type == "all_reduce") value.companions.push_back({{Setting::sums, "on"}});
     values.push_back(std::move(value));
   };
-  add("ring", "all_reduce", /*flag=*/"");
+  add(kRingExchange, "all_reduce", /*flag=*/"");
   // If a new direct exchange is a trade-off, offer only the ring. Its lower bound lets the search skip a hopeless one.
   if (role != DesignRole::setting && !is_direct) {
     values.back().min_s_per_miner = least_time_in_ring(config);

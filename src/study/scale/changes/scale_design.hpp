@@ -37,6 +37,8 @@ enum class Setting : std::uint8_t {
   rating_deadline,
   vote_timeout,
   leader_timeout,
+  rated_sample,
+  epoch,
   shared_links,
   compression,
   quorum,
@@ -72,6 +74,7 @@ using NamedValues = std::vector<NamedValue>;
 // The rows of these values list them only for some configs, so no assertion would notice a misspelt name.
 inline constexpr const char* kManyShards = "20 per miner";
 inline constexpr const char* kHubExchange = "hub";
+inline constexpr const char* kRingExchange = "ring";
 inline constexpr const char* kAllToAll = "all to all";
 inline constexpr const char* kShortestFitted = "shortest fitted";
 inline constexpr const char* kUsualFitted = "usual fitted";

@@ -27,6 +27,8 @@ inline constexpr std::string_view kLargeChunksLimit = "large chunks";
 /// Shrinks the chunks of a written queue, so that the mean core gets 32 chunks in a round. The change is empty if the
 /// config has no queue, or if its chunks are already that small.
 [[nodiscard]] Change smaller_chunks(const experiment::ExperimentConfig& config, const Probe& base);
+/// Counts the cores of all miners.
+[[nodiscard]] double cores_of(const experiment::ExperimentConfig& config);
 /// Whether the user hands out single shards, and may thus need a result for each.
 [[nodiscard]] bool has_single_chunks(const experiment::ExperimentConfig& config);
 /// Counts the chunks of a design and the pieces of its direct exchange, and returns the budget (judge/budget.hpp)
@@ -54,6 +56,11 @@ inline constexpr std::string_view kRatingDeadlineLimit = "the wait for missing r
 /// Lists longer values of a written time limit. Only a fitted value may be shorter, because the shortest limit that
 /// loses nothing in the model would lose work in a real network.
 [[nodiscard]] SettingValues time_limit_values(const Draft& draft, FieldChange limit);
+
+// validator_settings.cpp
+inline constexpr std::string_view kEpochPointer = "/consensus/rounds_per_epoch";
+[[nodiscard]] SettingValues rated_sample_values(const Draft& draft);
+[[nodiscard]] SettingValues epoch_values(const Draft& draft);
 
 // exchange_settings.cpp
 [[nodiscard]] SettingValues exchange_values(const Draft& draft);

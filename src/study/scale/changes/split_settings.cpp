@@ -219,6 +219,20 @@ bool is_unevenly_divided(const ExperimentConfig& config, const Probe& base) {
   return base.wait_s("wait_compute_s") > kLeastGain * even_s;
 }
 
+// Whether a queue has so few shards that the last ones, or those that start again, decide the time of a round.
+bool has_few_shards_in_queue(const ExperimentConfig& config, const Probe& base) {
+  constexpr double kEnoughForCore = 10;
+  const bool has_queue = config.protocol.dispatch && !config.protocol.is_asynchronous();
+  return has_queue && base.shards < kEnoughForCore * cores_of(config);
+}
+
+// Each shard of a queue has messages of its own, so only a small job gets the finer division.
+std::vector<unsigned> parts_in_queue(const Probe& base) {
+  constexpr double kMaxShardsOfSmallJob = 100;
+  if (base.shards > kMaxShardsOfSmallJob) return {10};
+  return {10, 50};
+}
+
 }  // namespace
 
 ImbalanceLimits imbalance_limits(const ExperimentConfig& config, const Probe& base) {
@@ -251,17 +265,19 @@ SettingValues shard_values(const Draft& draft) {
   SettingValues values;
   const bool has_batch_to_divide = timing != nullptr && (timing->shards || timing->scaling == tasks::Scaling::strong);
   if (has_batch_to_divide) values = shards_of_batch(config);
-  if (!is_unevenly_divided(config, draft.size().run)) return values;
+  const bool keeps_queue = has_few_shards_in_queue(config, draft.size().run);
+  if (!keeps_queue && !is_unevenly_divided(config, draft.size().run)) return values;
 
   // Add finer shards, which balance the work better.
   double counted_changes = 1;
-  for (const std::uint64_t parts : {10U, 100U, 1000U}) {
-    // Try them without a queue, which would send a message for each.
+  // Try them without a new queue, which would send a message for each. A written one stays.
+  const NamedValues companions = keeps_queue ? NamedValues{} : NamedValues{{Setting::queue, "none"}};
+  for (const std::uint64_t parts : keeps_queue ? parts_in_queue(draft.size().run) : std::vector{10U, 100U, 1000U}) {
     values.push_back({.name = fmt::format("{} times finer", parts),
                       .change = finer_shards(config, parts),
                       .role = DesignRole::trade_off,
                       .counted_changes = counted_changes,
-                      .companions = {{{Setting::queue, "none"}}},
+                      .companions = {companions},
                       .group = "finer shards"});
     counted_changes += 0.5;
   }

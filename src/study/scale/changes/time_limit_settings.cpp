@@ -105,8 +105,9 @@ SettingValues fitted_deadlines(const Draft& draft) {
   const bool has_retries = draft.has_shards() && draft.chosen(Setting::retries) == "8";
   // A new deadline without retries drops work, as a quorum does.
   const bool may_drop_work = !config.protocol.deadline_s && !has_retries;
-  // If a round can wait for lost work, the usual deadline is the default.
-  const bool waits_for_lost_work = config.faults.can_lose() && !config.protocol.is_asynchronous();
+  // If lost work is noticed only at the deadline, the usual one is the default. An asynchronous round does not wait for
+  // it, but its miner gets no other work until then, which only a long run shows.
+  const bool waits_for_lost_work = config.faults.can_lose();
   // Without heartbeats, each deadline is then a protection: it need not gain, since a rare crash may be in no run.
   const bool is_protection = waits_for_lost_work && !config.protocol.has_heartbeats();
   SettingValues values;

@@ -40,10 +40,12 @@ ScaleDesign with_value_of_start(ScaleDesign design, const SettingKey& setting, c
 
 }  // namespace
 
-Screened Climb::from(const ScaleDesign& first) {
+Screened Climb::from(const ScaleDesign& first, Sizes sizes) {
   Screened best = screening_.screen(first, start_);
-  if (vetoes_ == Vetoes::obeyed && screening_.is_vetoed(first)) {
-    // Count a vetoed design as no faster than the config as written, so that its neighbours only need to beat that.
+  account_.charge(best.runs);
+  if (best.role > role_ || (vetoes_ == Vetoes::obeyed && screening_.is_vetoed(first))) {
+    // Count a design that it may not take as no faster than the config as written, so that its neighbours only need to
+    // beat that.
     const Screened written = screening_.screen({first.nodes});
     best.penalised_time = std::max(best.penalised_time, written.penalised_time);
   } else if (best.is_usable()) {
@@ -52,17 +54,16 @@ Screened Climb::from(const ScaleDesign& first) {
   for (;;) {
     Screened next = with_best_values(best);
     next = without_idle_values(std::move(next));
-    next = at_best_size(next);
-    if (next.design == best.design) return next;
+    if (sizes == Sizes::all) next = at_best_size(next);
+    if (next.design == best.design || account_.is_spent()) return next;
     STAKEMINE_ASSERT(next.penalised_time < best.penalised_time, "each step of a climb is an improvement");
     best = std::move(next);
   }
 }
 
 Screened Climb::best_of(Screened best, std::vector<Screened> others) {
-  std::erase_if(others, [this](const Screened& other) {
-    return !other.is_usable() || screening_.applied(other.design).role > role_;
-  });
+  for (const Screened& other : others) account_.charge(other.runs);
+  std::erase_if(others, [this](const Screened& other) { return !other.is_usable() || other.role > role_; });
   // Sort first, so that the slow test for a veto runs only until one design passes it.
   std::ranges::stable_sort(others, {}, &Screened::penalised_time);
   for (const Screened& other : others) {
@@ -83,7 +84,7 @@ Screened Climb::best_of(const Screened& best, const std::vector<ScaleDesign>& ot
 Screened Climb::with_best_values(const Screened& from) {
   // Screen each neighbour, which has another value of one setting, and take the best. `tried` has the best first.
   const RoleRange allowed_roles{.first = DesignRole::setting, .last = role_};
-  const std::vector<ScreenedNeighbour> tried = screening_.screen_neighbours(from, start_, allowed_roles);
+  const std::vector<ScreenedNeighbour> tried = screening_.screen_neighbours(from, start_, allowed_roles, account_);
   std::vector<Screened> results;
   for (const auto& [neighbour, result] : tried) results.push_back(result);
   Screened best = best_of(from, std::move(results));
@@ -103,7 +104,7 @@ Screened Climb::with_best_values(const Screened& from) {
 
 // Puts single settings back to those of the start, as long as that is better.
 Screened Climb::without_idle_values(Screened from) {
-  while (std::isfinite(from.penalised_time)) {
+  while (std::isfinite(from.penalised_time) && !account_.is_spent()) {
     const ScaleDesign before = from.design;
     std::vector<ScaleDesign> simpler;
     for (const AppliedDesign::Entry& entry : screening_.applied(before).entries) {
@@ -133,6 +134,7 @@ Screened Climb::at_best_size(const Screened& from) {
     tried_sizes.insert(next_sizes.begin(), next_sizes.end());
     best = best_of(best, map_together(next_sizes, screen_size));
     if (std::isinf(best.penalised_time)) break;  // No size does useful work.
+    if (account_.is_spent()) break;
     next_sizes = middles_around(best.design.nodes, tried_sizes);
   }
   return best;

@@ -13,13 +13,16 @@ class Climb {
  public:
   /// A veto rejects a design whatever its time, for example because it gives a worse model.
   enum class Vetoes : std::uint8_t { ignored, obeyed };
+  enum class Sizes : std::uint8_t { all, only_first };
 
   /// \param start against which changes are counted. \param role the last DesignRole that its designs may have.
-  Climb(Screening& screening, ScaleDesign start, DesignRole role, Vetoes vetoes)
-      : screening_(screening), start_(std::move(start)), role_(role), vetoes_(vetoes) {}
+  /// \param account pays for its runs, and must outlive this.
+  Climb(Screening& screening, ScaleDesign start, DesignRole role, Vetoes vetoes, Account& account)
+      : screening_(screening), start_(std::move(start)), role_(role), vetoes_(vetoes), account_(account) {}
 
-  /// Takes the best values, and then the best size, until nothing changes. Returns the design at which it ends.
-  Screened from(const ScaleDesign& first);
+  /// Takes the best values, and then the best size, until nothing changes or the account is spent. Returns the design
+  /// at which it ends.
+  Screened from(const ScaleDesign& first, Sizes sizes = Sizes::all);
   /// Returns all designs with a result.
   [[nodiscard]] const std::vector<Screened>& seen() const { return seen_; }
 
@@ -35,6 +38,7 @@ class Climb {
   ScaleDesign start_;
   DesignRole role_;
   Vetoes vetoes_;
+  Account& account_;
   std::vector<Screened> seen_;
 };
 

@@ -127,6 +127,8 @@ class DecisionSearch {
     // Compare the decision with the listed sizes.
     decision.counts_flop = decided.promise.runs.front().useful_flop > 0.0;
     if (!scorer_.has_target()) decision.as_written = curve_as_written();
+    decision.best_curve = best_curve(decided);
+    decision.fastest_nodes = decided.fastest.nodes;
     decision.undecided = stopped_early(decided);
     decision.learns_more = size_that_learns_more(decided);
     found.peak = peak_of(decided);
@@ -141,9 +143,51 @@ class DecisionSearch {
       if (evaluator_.has_miniature(nodes)) return winner.promise.runs;
       return evaluator_.on_curve(nodes, winner.promise.change);
     }
-    const std::optional<Change> change = designs_.change_of(resized(winner.design, nodes));
+    return on_curve(resized(winner.design, nodes));
+  }
+
+  [[nodiscard]] std::vector<Probe> on_curve(const ScaleDesign& design) {
+    const std::optional<Change> change = designs_.change_of(design);
     if (!change) return {};
-    return evaluator_.on_curve(nodes, *change);
+    return evaluator_.on_curve(design.nodes, *change);
+  }
+
+  // Compares a size as written with the settings of the decision, and with those of its fastest design.
+  std::optional<BestPoint> best_point(const Winner& winner, std::uint64_t nodes) {
+    using enum BestPoint::Settings;
+    std::vector<std::pair<BestPoint::Settings, std::vector<Probe>>> tried{{as_written, evaluator_.on_curve(nodes, {})}};
+    if (!winner.promise.change.empty()) tried.emplace_back(of_decision, on_curve(winner, nodes));
+    if (winner.fastest.values != winner.design.values)
+      tried.emplace_back(of_fastest, on_curve(resized(winner.fastest, nodes)));
+    std::optional<BestPoint> best;
+    double best_time = INFINITY;
+    for (const auto& [settings, runs] : tried) {
+      const std::optional<CurvePoint> point = point_of(nodes, runs);
+      const double time = scorer_.effective_time(runs);
+      // The earlier settings win a tie.
+      if (!point || (1 + kLeastDifference) * time >= best_time) continue;
+      best = {settings, *point};
+      best_time = time;
+    }
+    const std::optional<CurvePoint> written = point_of(nodes, tried.front().second);
+    if (best && written) best->written_s = written->time_s;
+    return best;
+  }
+
+  std::vector<BestPoint> best_curve(const Winner& winner) {
+    std::vector<BestPoint> curve;
+    const auto at_size = [&](std::uint64_t nodes) { return best_point(winner, nodes); };
+    for (const std::optional<BestPoint>& best : map_together(study_.sizes(), at_size))
+      if (best) curve.push_back(*best);
+    return curve;
+  }
+
+  std::optional<FasterDesign> faster_than(const Winner& winner) {
+    constexpr double kMinGain = 1.001;  // It is printed with one decimal.
+    const std::optional<Change> change = designs_.change_of(winner.fastest);
+    if (winner.slowdown < kMinGain || !change) return std::nullopt;
+    const bool has_same_settings = winner.fastest.values == winner.design.values;
+    return FasterDesign{winner.fastest.nodes, overrides_of(*change), winner.slowdown, has_same_settings};
   }
 
   // Returns the means of some runs; nothing without runs, or if one of them misses the target.
@@ -235,6 +279,7 @@ class DecisionSearch {
                       .longer = promise.longer,
                       .lacks_seeds = promise.lacks_seeds};
     add_figures_of_promise(promise, study_.base(), line);
+    line.faster = faster_than(winner);
     const bool sets_time_limit = std::ranges::any_of(promise.change, is_time_limit);
     line.may_lack_margin = sets_time_limit && warns_of_lost_packets(promise.runs.front());
 

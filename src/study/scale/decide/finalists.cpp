@@ -27,10 +27,11 @@ struct ClimbResult {
 
 // Climbs without regard to vetoes, and once more with them if it has ended at a vetoed design. If the second climb
 // ends at one too, the result has an empty `end`.
-ClimbResult climb_along(Screening& screening, const Route& route, DesignRole role) {
+ClimbResult climb_along(Screening& screening, const Route& route, DesignRole role, double messages) {
   ClimbResult result{route.start};
   for (const Climb::Vetoes vetoes : {Climb::Vetoes::ignored, Climb::Vetoes::obeyed}) {
-    Climb climb{screening, route.start, role, vetoes};
+    Account account{messages};  // The second climb repeats many runs of the first.
+    Climb climb{screening, route.start, role, vetoes, account};
     result.end = climb.from(route.first);
     result.seen = climb.seen();
     const bool ends_at_veto = std::isfinite(result.end.penalised_time) && screening.is_vetoed(result.end.design);
@@ -121,7 +122,7 @@ std::vector<ScaleDesign> with_all_hardware(Screening& screening, const ScaleDesi
 
 // Adds hardware to the end of a climb, at its size and at the largest one. Returns an empty result if that gains
 // little.
-ClimbResult climb_with_hardware(Screening& screening, const ClimbResult& without_hardware) {
+ClimbResult climb_with_hardware(Screening& screening, const ClimbResult& without_hardware, double messages) {
   // Collect the designs to begin with.
   std::vector<ScaleDesign> firsts;
   for (const std::uint64_t nodes : std::set{without_hardware.end.design.nodes, screening.largest()}) {
@@ -139,7 +140,8 @@ ClimbResult climb_with_hardware(Screening& screening, const ClimbResult& without
       map_together(firsts, [&](const ScaleDesign& first) { return screening.screen(first, without_hardware.start); });
   const Screened best = std::ranges::min(results, {}, &Screened::penalised_time);
   if (kGainPerChange * best.effective_time >= without_hardware.end.effective_time) return {};
-  return climb_along(screening, {.start = without_hardware.start, .first = best.design}, DesignRole::hardware);
+  return climb_along(screening, {.start = without_hardware.start, .first = best.design}, DesignRole::hardware,
+                     messages);
 }
 
 // Reduces a design to its *kind*: its size, and its changes of the settings that affect a network most.
@@ -159,8 +161,7 @@ class FinalistList {
 
   void add(const std::vector<Screened>& candidates) {
     for (const Screened& candidate : candidates)
-      if (std::isfinite(candidate.penalised_time) && screening_.applied(candidate.design).role == role_)
-        candidates_.push_back(candidate);
+      if (std::isfinite(candidate.penalised_time) && candidate.role == role_) candidates_.push_back(candidate);
   }
 
   // Sorts the designs by their penalised times. Of those that give the same config, it keeps only the best.
@@ -275,14 +276,19 @@ std::vector<Screened> finalists_of(Screening& screening, const std::vector<Climb
 
 Finalists find_finalists(Screening& screening) {
   if (screening.menu(screening.largest()) == nullptr) return {};  // The largest size cannot be run.
-  const auto climb_settings = [&](const Route& route) { return climb_along(screening, route, DesignRole::setting); };
-  std::vector<ClimbResult> climbs = map_together(routes_of(screening), climb_settings);
+  const std::vector<Route> routes = routes_of(screening);
+  // Divide the budget among these climbs and the one with hardware.
+  const double messages = screening.budget().of_climbs() / static_cast<double>(routes.size() + 1);
+  const auto climb_settings = [&](const Route& route) {
+    return climb_along(screening, route, DesignRole::setting, messages);
+  };
+  std::vector<ClimbResult> climbs = map_together(routes, climb_settings);
 
   // Add one climb with hardware, from the best end. A climb without an end has a design of 0 nodes.
   const auto time_at_end = [](const ClimbResult& climb) { return climb.end.penalised_time; };
   const auto best = std::ranges::min_element(climbs, {}, time_at_end);
   const bool has_end = best != climbs.end() && best->end.design.nodes > 0;
-  if (has_end) climbs.push_back(climb_with_hardware(screening, *best));
+  if (has_end) climbs.push_back(climb_with_hardware(screening, *best, messages));
   return {finalists_of(screening, climbs, DesignRole::setting), finalists_of(screening, climbs, DesignRole::hardware)};
 }
 

@@ -28,6 +28,7 @@ Screened screen_on_base(Screening& screening, const NamedValues& values, const S
   const std::optional<ScaleDesign> design = menu->with(with_protection(screening, base.design), values);
   if (!design || menu->apply(*design).role != role) return {};
   Screened result = screening.screen(*design, base.start);
+  if (result.role != role) return {};
 
   // Add the penalty of the start itself, so that bases with different starts can be compared.
   result.penalised_time *= required_gain_of_start(base.start);

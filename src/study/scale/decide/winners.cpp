@@ -4,6 +4,7 @@
 #include "stakemine/core/assert.hpp"
 
 #include "study/scale/decide/finalists.hpp"
+#include "study/scale/decide/walk.hpp"
 
 #include <algorithm>
 #include <array>
@@ -82,7 +83,7 @@ std::optional<Screened> without_change(Designs& designs, const Screened& winner,
   design.values.erase(entry.setting);
   if (designs.applied(design).role != designs.applied(winner.design).role) return std::nullopt;
   Screened simpler = designs.screen(design);
-  if (!simpler.is_usable()) return std::nullopt;
+  if (!simpler.is_usable() || simpler.role != winner.role) return std::nullopt;
 
   // To stay, the change must gain kGainPerChange over the simpler design.
   Entrant with_value = entrant_of(designs, winner, kGainPerChange, rounds);
@@ -90,7 +91,9 @@ std::optional<Screened> without_change(Designs& designs, const Screened& winner,
 
   // Treat a protection against faults, such as retries or a deadline, by rules of its own.
   const SettingValue& value = entry.value;
-  const bool is_protective_deadline = value.is_protection && value.fitted_to == FittedTo::round;
+  // Asynchronous miners that wait for a long deadline add up only over many rounds, so no race shows its gain there.
+  const bool is_synchronous = !designs.study().base().protocol.is_asynchronous();
+  const bool is_protective_deadline = value.is_protection && value.fitted_to == FittedTo::round && is_synchronous;
   if (is_protective_deadline && has_shown_effect_of_faults(designs, winner, with_value)) {
     // Faults have struck, so the race can measure the gain of the deadline. Keep its required gain, and use all seeds
     // of a lap whatever the budget.
@@ -128,16 +131,34 @@ Winner measure_winner(Designs& designs, const ScaleDesign& design) {
   Evaluator& evaluator = designs.evaluator();
   const std::optional<Change> change = designs.change_of(design);
   if (!change) return {};  // The design cannot be simulated.
-  const bool changes_only_settings = designs.applied(design).role == DesignRole::setting;
+  const bool changes_only_settings = designs.screen(design).role == DesignRole::setting;
   if (changes_only_settings) evaluator.progress().begin(SearchStage::promise);
   Winner winner{design, evaluator.promise(design.nodes, *change)};
   winner.effective_time = designs.scorer().effective_time(winner.promise.runs);
+  winner.fastest = design;
 
   // Show a winner of the main line as the best design so far, unless an interruption has left runs missing.
   constexpr double kUnbeatableTime = 0;
   if (changes_only_settings && winner.exists() && evaluator.has_all_runs())
     evaluator.progress().offer(kUnbeatableTime,
                                design_of_runs(evaluator, design.nodes, winner.promise.change, winner.promise.runs));
+  return winner;
+}
+
+// Walks down from a design, and measures the one with the fewest nodes.
+Winner winner_with_fewest_nodes(Designs& designs, const ScaleDesign& design, std::uint64_t rounds) {
+  const bool is_main_line = designs.screen(design).role == DesignRole::setting;
+  Walk walk{designs, design, rounds, is_main_line ? Walk::Settings::climbed : Walk::Settings::kept};
+  const ScaleDesign smallest = walk.down().design;
+  if (smallest == design) return measure_winner(designs, design);
+
+  // Fewer nodes may not need all changes.
+  const ScaleDesign simpler = with_fewest_changes(designs, designs.screen(smallest), rounds);
+  if (simpler != smallest) walk.try_design(designs.screen(simpler));
+  Winner winner = measure_winner(designs, walk.knee().design);
+  if (!winner.exists()) return measure_winner(designs, design);
+  winner.fastest = walk.knee().fastest;
+  winner.slowdown = walk.knee().slowdown;
   return winner;
 }
 
@@ -153,7 +174,7 @@ RaceResult race_of(Designs& designs, const std::vector<Screened>& finalists) {
 
 Winner winner_of(Designs& designs, const RaceResult& result) {
   if (!result.best) return {};
-  return measure_winner(designs, with_fewest_changes(designs, *result.best, result.rounds));
+  return winner_with_fewest_nodes(designs, with_fewest_changes(designs, *result.best, result.rounds), result.rounds);
 }
 
 // Returns the winner of the main line.
@@ -208,15 +229,16 @@ std::optional<ScaleDesign> best_trade_off(Designs& designs, const Winner& winner
   if (!winner.exists()) return std::nullopt;
   // Collect the neighbours of three bases that gain enough over the winner. The bases are the winner, its settings at
   // the largest size, and that size as written.
-  const double wanted_time = designs.screen(winner.design).effective_time / kGainOfFurtherLine;
-  const std::set bases{winner.design, resized(winner.design, designs.largest()), ScaleDesign{designs.largest()}};
+  const double wanted_time = designs.screen(winner.fastest).effective_time / kGainOfFurtherLine;
+  const std::set bases{winner.fastest, resized(winner.fastest, designs.largest()), ScaleDesign{designs.largest()}};
   const RoleRange roles{DesignRole::trade_off, DesignRole::levelling};
   std::vector<Screened> candidates;
   for (const ScaleDesign& design : bases) {
     const Screened base = designs.screen(design);
     if (!base.is_usable()) continue;
     const double min_gain = base.effective_time / wanted_time;
-    for (const auto& [neighbour, result] : designs.screen_neighbours(base, /*start=*/{}, roles, min_gain))
+    Account account{designs.budget().of_side_search() / static_cast<double>(bases.size())};
+    for (const auto& [neighbour, result] : designs.screen_neighbours(base, /*start=*/{}, roles, account, min_gain))
       if (result.effective_time < wanted_time) candidates.push_back(result);
   }
 
@@ -241,20 +263,22 @@ Winners choose_winners(Designs& designs) {
   const auto choose_decision_and_trade_off = [&] {
     winners.decision = decision_of(designs, race_of_settings);
     const std::optional<ScaleDesign> trade_off = best_trade_off(designs, winners.decision);
-    if (trade_off) winners.trade_off = measure_winner(designs, *trade_off);
+    if (!trade_off) return;
+    const std::uint64_t rounds = rounds_of_race(designs, std::array{designs.screen(*trade_off)});
+    winners.trade_off = winner_with_fewest_nodes(designs, *trade_off, rounds);
   };
   const auto choose_hardware = [&] {
     winners.hardware = winner_with_hardware(designs, finalists.hardware, race_of_settings);
   };
   together({choose_decision_and_trade_off, choose_hardware});
 
-  // Drop a further line that gains too little over the decision.
+  // Drop a further line that gains too little over the fastest design of the main line.
   for (Winner* const further : {&winners.hardware, &winners.trade_off}) {
-    const bool gains_little = kGainOfFurtherLine * further->effective_time > winners.decision.effective_time;
+    const bool gains_little = kGainOfFurtherLine * further->time_of_fastest() > winners.decision.time_of_fastest();
     if (gains_little) *further = {};
   }
   if (winners.decision.exists())
-    STAKEMINE_ASSERT(designs.applied(winners.decision.design).role == DesignRole::setting,
+    STAKEMINE_ASSERT(designs.screen(winners.decision.design).role == DesignRole::setting,
                      "the decision keeps the machines and the job");
   return winners;
 }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Chooses the designs with which `scale` ends. The finalists (finalists.hpp) race, each winner gives back the changes
-/// that gain nothing, and the judge confirms what remains. A race adds seeds in *laps* (judge/race.hpp). The
-/// *required gain* of a design is the factor by which it must be faster to be worth its changes (judge/score.hpp).
+/// and the nodes (walk.hpp) that gain nothing, and the judge confirms what remains. A race adds seeds in *laps*
+/// (judge/race.hpp). The *required gain* of a design is the factor by which it must be faster to be worth its changes
+/// (judge/score.hpp).
 #pragma once
 
 #include "study/scale/evaluate/designs.hpp"
@@ -15,7 +16,10 @@ struct Winner {
   ScaleDesign design{};
   Promise promise{};                 ///< its runs under new seeds, on which the reported time rests
   double effective_time = INFINITY;  ///< of the promise
+  ScaleDesign fastest{};             ///< may have more nodes; as in Knee
+  double slowdown = 1;
 
+  [[nodiscard]] double time_of_fastest() const { return effective_time / slowdown; }
   [[nodiscard]] bool exists() const { return std::isfinite(effective_time); }
 };
 
@@ -29,7 +33,7 @@ struct Winners {
 [[nodiscard]] Winners choose_winners(Designs& designs);
 
 /// Finds the best design with one trade-off or upgrade, alone or added to a winner. Returns nothing unless it gains
-/// enough over the winner for a further line.
+/// enough over the winner's fastest design for a further line.
 [[nodiscard]] std::optional<ScaleDesign> best_trade_off(Designs& designs, const Winner& winner);
 
 }  // namespace stakemine::study

@@ -18,7 +18,9 @@ namespace stakemine::study {
 class Designs final : public Screening {
  public:
   Designs(Evaluator& evaluator, LimitingFields limiting)
-      : Screening(evaluator.study(), evaluator.largest()), evaluator_(evaluator), limiting_(std::move(limiting)) {}
+      : Screening(evaluator.study(), evaluator.largest(), evaluator.budget()),
+        evaluator_(evaluator),
+        limiting_(std::move(limiting)) {}
 
   [[nodiscard]] SettingMenu* menu(std::uint64_t nodes) override;
   [[nodiscard]] bool is_vetoed(const ScaleDesign& design) override;
@@ -37,7 +39,7 @@ class Designs final : public Screening {
  private:
   [[nodiscard]] std::vector<Probe> short_runs(const ScaleDesign& design) override;
   [[nodiscard]] std::vector<Neighbour> worth_screening(const Screened& from, const ScaleDesign& start,
-                                                       std::vector<Neighbour> neighbours) override;
+                                                       std::vector<Neighbour> neighbours, Account& account) override;
 
   void note_too_slow(const ScaleDesign& design);
   [[nodiscard]] std::optional<double> time_to_fit_s(const ScaleDesign& design, FittedTo fitted_to, Fidelity fidelity);

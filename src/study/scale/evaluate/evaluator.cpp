@@ -2,8 +2,10 @@
 #include "study/scale/evaluate/evaluator.hpp"
 
 #include "stakemine/adversary/behavior.hpp"
+#include "stakemine/config/changes.hpp"
 
 #include "study/runs/random_draws.hpp"
+#include "study/scale/changes/setting_values.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -95,7 +97,7 @@ void Evaluator::choose_short_runs(const Probe& base) {
   if (keeps_rounds_ || study_.base().protocol.is_asynchronous()) return;
 
   // Allow a single round if all rounds are alike, or if the network is so large that one round is a fair sample.
-  const bool may_use_one_round = has_alike_rounds_ || has_miniature(largest_);
+  const bool may_use_one_round = has_alike_rounds_ || is_large(study_);
   const std::uint64_t min_rounds = may_use_one_round ? 1 : kMinUnlikeRounds;
   // Begin with the affordable rounds. Training is slow whatever its messages, so it begins with the fewest.
   const double max_messages = trains_model_ ? 0 : kMessagesOfScreening;
@@ -108,6 +110,9 @@ void Evaluator::choose_short_runs(const Probe& base) {
     if (is_like_whole_run(start, base)) break;
     rounds *= 4;
   }
+  // A large network without a miniature cannot afford that. Its race has whole runs.
+  if (is_large(study_) && !has_miniature(largest_))
+    rounds = count_within(budget().of_sample(), kSearchSeeds * messages, 1, rounds);
   timing_rounds_ = std::min(timing_rounds_, rounds);
 }
 
@@ -125,8 +130,9 @@ double Evaluator::messages_of_round(std::uint64_t nodes, const Change& change) {
 std::uint64_t Evaluator::fewest_rounds(std::uint64_t nodes, const Change& change, std::uint64_t affordable) {
   constexpr double kMaxRatioOfTimes = 1.05;
   // Keep all rounds if the config has prices, because a cost is that of a whole run. Keep them under faults too, which
-  // build up in a run and may not strike the miniature at all.
-  if (study_.base().prices || study_.base().faults.any()) return std::max(affordable, whole_rounds_);
+  // build up in a run and may not strike the miniature at all. Without a miniature, nothing shows that fewer suffice.
+  if (study_.base().prices || study_.base().faults.any() || !has_miniature(nodes))
+    return std::max(affordable, whole_rounds_);
 
   // Double the rounds until the miniature has about the same effective time as in a whole run.
   const auto effective_time_in = [&](std::uint64_t rounds) {
@@ -144,7 +150,7 @@ std::uint64_t Evaluator::fewest_rounds(std::uint64_t nodes, const Change& change
 }
 
 Extent Evaluator::within_budget(std::uint64_t nodes, const Change& change, Extent wanted, std::uint64_t min_seeds) {
-  if (!has_miniature(nodes)) return wanted;
+  if (!is_large(study_, nodes)) return wanted;
   const double round_messages = messages_of_round(nodes, change);
   const double max_messages = budget().of_sample();  // for the seeds of one design
 
@@ -195,6 +201,12 @@ bool Evaluator::has_chosen_with(SeedRange seeds) const {
 // Returns the overrides of a change, with one for the rounds if these differ from the config's.
 std::vector<config::Override> Evaluator::with_rounds(const Change& change, std::uint64_t rounds) const {
   std::vector<config::Override> set = overrides_of(change);
+  // Round up to whole epochs, if the change lengthens these.
+  const auto epoch = std::ranges::find(set, config::pointer_tokens(kEpochPointer), &config::Override::path);
+  if (epoch != set.end()) {
+    const auto rounds_of_epoch = static_cast<std::uint64_t>(epoch->value.number());
+    rounds = (rounds + rounds_of_epoch - 1) / rounds_of_epoch * rounds_of_epoch;
+  }
   if (rounds != study_.base().rounds) set.push_back({{"rounds"}, rounds});
   return set;
 }

@@ -117,9 +117,13 @@ void shrink_network(config::Choice<network::NetworkModel>& model, const Shrinkag
 
 }  // namespace
 
-bool is_large(const ScaleStudy& study) {
+bool is_large(const ScaleStudy& study, std::uint64_t nodes) {
   const std::uint64_t miniature = study.options().miniature.value_or(kDefaultMiniature);
-  return study.sizes().back() / kMinShrinkage >= miniature;
+  return nodes / kMinShrinkage >= miniature;
+}
+
+bool is_large(const ScaleStudy& study) {
+  return is_large(study, study.sizes().back());
 }
 
 std::uint64_t miners_of_miniature(const ScaleStudy& study, std::uint64_t nodes) {

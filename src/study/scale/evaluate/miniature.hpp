@@ -18,6 +18,8 @@ enum class Fidelity : std::uint8_t { real, miniature };
 
 /// Whether the largest size has at least twice the miners of a miniature, even if this config cannot shrink.
 [[nodiscard]] bool is_large(const ScaleStudy& study);
+/// The same for any size.
+[[nodiscard]] bool is_large(const ScaleStudy& study, std::uint64_t nodes);
 /// Returns the miners of the miniature of a size, which are `nodes` if it has none.
 [[nodiscard]] std::uint64_t miners_of_miniature(const ScaleStudy& study, std::uint64_t nodes);
 /// Whether a network that can shrink still can after these changes.

@@ -235,6 +235,7 @@ std::optional<Probe> Probes::run(const ProbeRequest& request) {
   note_failure(*record, request);
   const std::optional<Probe> found = probe_of(*record);
   if (!found) return std::nullopt;
+  of_all_runs_.charge({&*found, 1});
   // Enlarge the amounts of a miniature to its real size. For a real network, the factor is 1.
   const double shrinkage = static_cast<double>(request.nodes) / static_cast<double>(simulated_miners(request));
   return enlarged(*found, shrinkage);
@@ -346,7 +347,7 @@ std::optional<Probe> Probes::of_curve(std::uint64_t nodes) {
 }
 
 void Probes::observe(const TrialRecord& record, const Trial& trial) {
-  progress_.count_run();
+  progress_.count_run(probe_of(record).value_or(Probe{}).simulated_messages / budget_.total());
   if (!simulator_->observer) return;
   // A run of the search has its size as its cell. The other runs lift a limit of the largest size.
   const std::uint64_t nodes = is_search_trial(record.trial) ? trial.cell : study_.sizes().back();

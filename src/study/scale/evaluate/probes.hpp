@@ -83,6 +83,8 @@ class Probes {
   /// Returns the miners that a request really simulates.
   [[nodiscard]] std::uint64_t simulated_miners(const ProbeRequest& request);
   [[nodiscard]] const Budget& budget() const { return budget_; }
+  /// Counts the messages of the runs that run() has returned.
+  [[nodiscard]] double simulated_messages() const { return of_all_runs_.spent(); }
   [[nodiscard]] SearchProgress& progress() { return progress_; }
 
  private:
@@ -105,6 +107,7 @@ class Probes {
   bool has_users_code_;
   bool has_miniatures_ = true;
   Budget budget_;
+  Account of_all_runs_{budget_.total()};
   SearchProgress progress_;
 };
 

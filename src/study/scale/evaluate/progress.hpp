@@ -20,19 +20,20 @@ class SearchProgress {
  public:
   /// Ignores a stage that has passed.
   void begin(SearchStage stage);
-  void count_run() { ++runs_of_stage_; }
+  /// \param share_of_budget that its messages have.
+  void count_run(double share_of_budget);
   /// Keeps the design with the shortest penalised time. \param design has run at its real size, and needs no veto.
   void offer(double penalised_time, DecidedDesign design);
 
   [[nodiscard]] SearchStage stage() const { return stage_; }
-  /// Returns an estimate of the finished part, in [0, 1). It passes one half only in the last stage, because that stage
-  /// may take most of the time.
+  /// Returns an estimate of the finished part, in [0, 1): from the stage, or from the spent budget if that is more.
   [[nodiscard]] double share() const;
   [[nodiscard]] const std::optional<DecidedDesign>& best() const { return best_; }
 
  private:
   SearchStage stage_ = SearchStage::limits;
   double runs_of_stage_ = 0;
+  double spent_share_ = 0;                             // of the budget
   std::pair<double, std::string> rank_{INFINITY, ""};  // the penalised time of `best_`, and the text of its changes
   std::optional<DecidedDesign> best_;
 };

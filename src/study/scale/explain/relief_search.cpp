@@ -105,6 +105,17 @@ Change shorter_rating_deadline(const experiment::ExperimentConfig& config, const
   return set_fields(kFitted, {{"/consensus/rating_deadline", quantity_word(fitted_s, config::Dimension::duration)}});
 }
 
+// Returns the change that lets all work arrive, if only the deadline can have lost any. The limit "time limits" has the
+// case in which none arrives.
+Change without_deadline(const experiment::ExperimentConfig& config, const Probe& base) {
+  static const config::FieldOptions kLonger{.relief = config::becomes("", kDeadlineLimit)};
+  constexpr double kLongerDeadline = 1000;
+  const bool loses_some_work = !experiment::is_negligible_loss(base.missing_share()) && base.work > 0;
+  if (!config.protocol.deadline_s || config.faults.can_lose() || !loses_some_work) return {};
+  return set_fields(kLonger, {{"/protocol/deadline", quantity_word(kLongerDeadline * *config.protocol.deadline_s,
+                                                                   config::Dimension::duration)}});
+}
+
 }  // namespace
 
 Change joined_changes(std::span<const Change> changes) {
@@ -170,6 +181,7 @@ std::vector<NamedLimit> ReliefSearch::further_limits() {
   add(kLargeChunksLimit, smaller_chunks(config_, comparison_.base()));
   add(kVerificationLimit, without_verification(config_));
   add(kRatingDeadlineLimit, shorter_rating_deadline(config_, comparison_));
+  add(kDeadlineLimit, without_deadline(config_, comparison_.base()));
   return named;
 }
 

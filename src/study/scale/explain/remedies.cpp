@@ -159,8 +159,14 @@ std::optional<Remedy> remedy_of_design(Designs& designs, const ScaleDesign& desi
 
 std::vector<std::string> cautions_of(const Change& change, const experiment::ExperimentConfig& config) {
   std::vector<std::string> cautions;
-  const auto add = [&](std::string_view sentence) {
-    if (!sentence.empty() && std::ranges::count(cautions, sentence) == 0) cautions.emplace_back(sentence);
+  // Add each sentence once, because the cautions of two fields may share one.
+  const auto add = [&](std::string_view text) {
+    while (!text.empty()) {
+      const std::size_t stop = text.find(". ");
+      const std::string_view sentence = stop == std::string_view::npos ? text : text.substr(0, stop + 1);
+      if (std::ranges::count(cautions, sentence) == 0) cautions.emplace_back(sentence);
+      text.remove_prefix(std::min(text.size(), sentence.size() + 1));
+    }
   };
   for (const FieldChange& field : change) {
     add(field.field->relief.caution);  // from the description of the field

@@ -109,8 +109,9 @@ std::vector<ProposedChange> single_settings(Designs& designs, std::uint64_t node
   std::vector<ProposedChange> changes;
   std::map<AdviceGroup, std::set<DesignRole>> listed_roles_by_group;
   // The neighbours come with the best first. Those of one group, such as two sizes of chunks, are alternatives.
-  for (const auto& [neighbour, result] : designs.screen_neighbours(written, /*start=*/{}, roles)) {
-    const DesignRole role = designs.applied(result.design).role;
+  Account account{designs.budget().of_side_search()};
+  for (const auto& [neighbour, result] : designs.screen_neighbours(written, /*start=*/{}, roles, account)) {
+    const DesignRole role = result.role;
     std::set<DesignRole>& listed_roles = listed_roles_by_group[neighbour.group];
     // List only the best alternative of each role.
     if (listed_roles.contains(role)) continue;
