@@ -230,7 +230,7 @@ def scale(
     advice       False makes only the curve
     metrics      further columns, as for `sweep`: names of figures, or functions of a Run
     miniature    the miners of the small copies on which designs are screened; default: 400
-    budget       the messages that the search may simulate; default: ten times the curve's, and at least 4e6
+    budget       the messages that the search may simulate; default: 25 times the curve's, and at least 1e7
     resume       also adds `nodes` to those of the stored study
 
     The other arguments are those of `run`. Ctrl-C raises Interrupted, whose `result` has the completed runs.

@@ -143,7 +143,7 @@ TEST_F(SearchOnTable, TheClimbStopsWhenItsAccountIsSpent) {
     (void)Climb{table, {}, DesignRole::setting, Climb::Vetoes::obeyed, account}.from({4});
     return account.spent();
   };
-  EXPECT_GT(spent_with(INFINITY), 60);
+  EXPECT_GT(spent_with(INFINITY), 40);
   EXPECT_LT(spent_with(10), 25);
 }
 

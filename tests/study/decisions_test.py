@@ -13,11 +13,12 @@ FAST_LINKS = {"rounds": 4, "network": {"hub": {"bandwidth": 1e10}, "link": {"ban
 class Decisions(Case):
     def test_the_decision_names_the_best_size_of_the_advised_design(self):
         said = self.on(STAR, "scale", "--nodes", "25,100,400", "--set", "/network/tcp=false")
-        self.assertIn("without it). Decision: 100 nodes, 32 s a round, as written. stakemine run out/decision.json", said)
+        decision = "Decision: 71 nodes, 33.4 s a round, as written. 100 nodes as written are only 4.2 % faster."
+        self.assertIn(f"without it). {decision} stakemine run out/decision.json", said)
         self.assertIn("With more hardware: 400 nodes", said)
         self.assertNotIn("Fastest of these sizes", said)
         self.assertIn("Fastest of these sizes: 100 nodes, 32 s", self.text("out/findings.json"))
-        self.assertTrue(self.page_data("out")["answer"].startswith("Decision: 100 nodes"))
+        self.assertTrue(self.page_data("out")["answer"].startswith("Decision: 71 nodes"))
         self.call("run", "out/decision-hardware.json", "--out", "run")
         self.assertAlmostEqual(self.read("run/summary.json")["round_s"], self.decided("hardware")["time_s"])
 

@@ -30,9 +30,10 @@ class Designs(StudyCase):
         text = self.scale("1,4,16,200", task=task, miners=[{"count": 1}])
         nodes, round_s = re.search(r"Decision: (\d+) nodes, ([\d.]+) s", text).groups()
         self.assertAlmostEqual(float(round_s), 1000 / int(nodes) + 0.4 * int(nodes), delta=0.1)
-        self.assertAlmostEqual(float(round_s), 40, delta=0.5)
+        fastest = self.decided()["faster"]
+        self.assertAlmostEqual(float(round_s) / fastest["times_as_fast"], 40, delta=0.5)
         self.assertEqual({row["nodes"] for row in self.rows("out/scale.csv")}, {"1", "4", "16", "200"})
-        self.assertIn("Decision: 50 nodes", self.scale("1,4,50,200", task=task, miners=[{"count": 1}]))
+        self.assertIn("50 nodes as written are only", self.scale("1,4,50,200", task=task, miners=[{"count": 1}]))
 
     def test_only_a_possible_bottleneck_gets_all_seeds(self) -> None:
         self.scale("8", task=LARGE_BATCH)

@@ -298,7 +298,10 @@ class Lines(Case):
         task = {"type": "synthetic", "shards_per_miner": 1, "shard_time": "1 s", "result_size": "100 MB"}
         hub = {"hub": {"bandwidth": "1 Gbit/s"}, "link": {"bandwidth": "10 Gbit/s"}}
         said = self.scale({"rounds": 1, "task": task, "miners": [{}], "network": hub}, "2,8")
-        self.assertRegex(said, r"Decision: 8 nodes.*More nodes can gain little, because the coordinator or its link is busy 8\d")
+        self.assertNotIn("a larger one may be better", said)
+        task |= {"shard_time": "0.5 s"}
+        said = self.scale({"rounds": 1, "task": task, "miners": [{}], "network": hub}, "2,3")
+        self.assertRegex(said, r"Decision: 3 nodes.*More nodes can gain little, because the coordinator or its link is busy 8\d")
 
     def test_runs_that_miss_a_rare_crash_do_not_deny_the_gain_of_a_protection(self):
         task = {"type": "synthetic", "shards": 8000, "shard_time": "1 s"}

@@ -189,7 +189,7 @@ class Interruption(Case):
     def test_ctrl_c_leaves_the_best_design_so_far_and_the_command_that_resumes(self):
         self.write("network.json", {"rounds": 2, "task": TASK | {"shards": 10_000}, "miners": STRAGGLERS})
         study = ["scale", "network.json", "--nodes=100,1000", "--threads=1"]
-        bar = r"\[=* +\] \d+ %, trying settings; best so far: [\d,]+ nodes, [\d.]+ s"
+        bar = r"\[=* +\] [\d.]+ %, trying settings; best so far: [\d,]+ nodes, [\d.]+ s, [\d.]+ m?s left"
         shown = self.interrupt_at(bar, *study, "--out=out", "--force")
         self.assertIn("Best so far, not confirmed: ", shown)
         self.assertIn("run out/best-so-far.json", shown)

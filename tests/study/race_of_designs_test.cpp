@@ -90,7 +90,7 @@ TEST_F(RaceOfDesigns, AFaultThatNeverStrikesEndsTheRaceAfterTwelveSeeds) {
   EXPECT_EQ(laps_of(1), (Laps{3, 6, 9, 12}));
 }
 
-TEST(SearchProgress, ItPassesOneHalfOnlyInTheLastStageAndNeverFalls) {
+TEST(SearchProgress, ItNearsItsEndOnlyInTheLastStageAndNeverFalls) {
   using enum SearchStage;
   SearchProgress progress;
   double before = 0;
@@ -100,7 +100,7 @@ TEST(SearchProgress, ItPassesOneHalfOnlyInTheLastStageAndNeverFalls) {
     for (int run = 0; run < 5000; ++run) {
       ASSERT_GE(progress.share(), before);
       before = progress.share();
-      progress.count_run(/*share_of_budget=*/1e-4);
+      progress.count_run(/*share_of_budget=*/1e-5);
     }
   }
   EXPECT_GT(before, 0.9);

@@ -144,7 +144,9 @@ class Curve(Case):
             env = os.environ | {"COLUMNS": str(columns)}
             done = subprocess.run(words, cwd=self.folder, env=env, capture_output=True, text=True, check=True)
             lines = done.stdout.splitlines()
-            self.assertLessEqual(len(lines), most_lines)
+            best_curve = next(part for part in done.stdout.split("\n\n") if "best settings" in part).splitlines()
+            self.assertEqual(len(best_curve), 2 + 4)
+            self.assertLessEqual(len(lines) - len(best_curve), most_lines)
             self.assertLessEqual(max(map(len, lines)), columns)
         self.assertIn("  stakemine run runs/star-scaling-scale-2/decision.json", lines)
 

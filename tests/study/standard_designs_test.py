@@ -125,7 +125,7 @@ class Rows(Case):
         self.scale({"rounds": 40, "task": {"type": "synthetic", "shards_per_miner": 1, "shard_time": "60 s"},
                     "miners": [{"count": 8}], "protocol": protocol,
                     "faults": {"churn": [{"type": "exponential", "up": "20 min", "down": "30 min"}]}}, "--nodes=8")
-        self.assertEqual(set(self.decided()["set"]), {"/protocol/reassign"}, self.said)
+        self.assertEqual(set(self.decided()["set"]), {"/protocol/deadline", "/protocol/reassign"}, self.said)
         self.assertLess(self.decided()["lost_share"], 0.03)
 
     def test_a_long_asynchronous_deadline_is_fitted(self):

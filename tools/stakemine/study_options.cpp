@@ -61,7 +61,7 @@ void add_scale(CLI::App& app, ScaleArguments& arguments) {
   add_number(scale, "--miniature", arguments.miniature,
              "Screen designs on copies of the network with about so many miners (default: 400)");
   add_number(scale, "--budget", arguments.budget,
-             "Messages that the search may simulate (default: ten times the curve's, at least 4e6)");
+             "Messages that the search may simulate (default: 25 times the curve's, at least 1e7)");
   scale.add_flag("--no-advice", arguments.no_advice, "Make only the curve, and try no changes of the config");
   scale.add_flag("--verbose", arguments.verbose, "Also print all changes and limits, and the cost of simulating");
   add_study(scale, arguments.study, "<config>-scale");

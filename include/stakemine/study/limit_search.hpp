@@ -4,7 +4,8 @@
 ///
 /// 1. Climbs from several starts try sizes and settings under the first two seeds, and then with servers, aggregators
 ///    and faster shared links. A large network is replaced by a miniature for this. The best few results race at their
-///    real sizes on new seeds, and further seeds measure the winners (DecidedDesign).
+///    real sizes on new seeds. Each winner gives up the nodes that gain little, and further seeds measure it
+///    (DecidedDesign).
 /// 2. The largest size also gets each change alone (Remedy): each setting, the worst group, link or region at the level
 ///    of the others, and the fields of each limit (config/relief.hpp). Halving finds the few fields that bring 90 % of
 ///    a limit's gain. These change by at most a factor of ten.
@@ -159,7 +160,7 @@ struct SizeLimits {
   std::shared_ptr<const LongRun> long_run{};             ///< for the report: this size in longer runs; may be null
 };
 
-/// A size between those of the study, which has beaten them all with the decision's settings.
+/// A decided size that lies between those of the study.
 struct PeakSize {
   std::uint64_t nodes = 0;
   double round_s = 0;                              ///< the mean over its seeds

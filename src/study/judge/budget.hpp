@@ -35,7 +35,7 @@ class Budget {
   [[nodiscard]] double of_extras() const { return total_ / kExtras; }
   /// For all climbs that lead to the finalists.
   [[nodiscard]] double of_climbs() const { return kClimbsShare * total_; }
-  /// For the climbs at fewer nodes, for the trade-offs of one winner, or for the single changes in advice.json.
+  /// For the climbs at fewer nodes, for the trade-offs of one design, or for the single changes in advice.json.
   [[nodiscard]] double of_side_search() const { return total_ / kSideSearches; }
 
  private:
@@ -43,7 +43,7 @@ class Budget {
   static constexpr double kSamples = 100;
   static constexpr double kExtras = 25;
   static constexpr double kClimbsShare = 0.4;
-  static constexpr double kSideSearches = 20;
+  static constexpr double kSideSearches = 10;
 
   double total_;
 };

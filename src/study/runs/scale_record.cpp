@@ -78,6 +78,17 @@ void store_wait_figures(const experiment::WaitReport& waits, double rounds, Figu
   store_figure(figures, "wait_exchange_s", waits.exchange_s / rounds);
 }
 
+// Counts the messages of a run for the budget. The pieces of a ring or of an all-to-all exchange are not simulated one
+// by one unless messages can have faults, so they count for little.
+double effort_of_run(const experiment::ExperimentConfig& config, const experiment::Summary& summary) {
+  constexpr double kPiecesOfMessage = 25;
+  const auto messages = static_cast<double>(summary.messages);
+  if (!config.exchange.is_direct() || config.faults.concern_messages()) return messages;
+  const auto miners = static_cast<double>(summary.miners);
+  const double pieces = std::min(messages, 2 * miners * (miners - 1) * static_cast<double>(summary.rounds));
+  return messages - pieces + pieces / kPiecesOfMessage;
+}
+
 void store_bytes_of_results(const experiment::Summary& summary, double useful_shards, Figures& figures) {
   if (!summary.hub || useful_shards <= 0) return;
   const auto bytes = static_cast<double>(summary.hub->bytes_to_hub);
@@ -183,7 +194,7 @@ std::optional<Probe> probe_of(const TrialRecord& record) {
                .round_trip_s = value(probe_figure::kRoundTrip),
                .hub_utilisation = hub_utilisation,
                .trial = record.trial,
-               .simulated_messages = value("messages") * record.figure(common_figure::kRounds).value_or(1),
+               .simulated_messages = value(probe_figure::kEffort),
                .bytes_of_shard = record.figure(probe_figure::kBytesOfShard),
                .bytes_of_chunk = record.figure(probe_figure::kBytesOfChunk)};
 }
@@ -217,6 +228,7 @@ Figures measure_scale_run(const ScaleStudy& study, const experiment::ExperimentC
   const RunWork work = work_of(summary);
   const double flop_or_shards = work.useful_flop > 0 ? work.useful_flop : work.useful;
   store_figure(figures, kWork, flop_or_shards / rounds);
+  store_figure(figures, kEffort, effort_of_run(config, summary));
   store_bytes_of_results(summary, work.useful, figures);
   store_figure(figures, kDecisions, count_probe_decisions(summary));
   if (study.options().cost) store_figure(figures, kCost, study.options().cost(summary));

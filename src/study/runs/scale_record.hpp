@@ -81,6 +81,7 @@ inline constexpr const char* kUntimed = "/untimed_messages";
 inline constexpr const char* kTargetFigure = "/target_figure";
 inline constexpr const char* kIdleGroup = "/idle_group";
 inline constexpr const char* kRoundTrip = "/round_trip_s";
+inline constexpr const char* kEffort = "/effort";
 inline constexpr const char* kBytesOfShard = "/bytes_of_shard";
 inline constexpr const char* kBytesOfChunk = "/bytes_of_chunk";
 }  // namespace probe_figure

@@ -237,7 +237,7 @@ std::optional<ScaleDesign> best_trade_off(Designs& designs, const Winner& winner
     const Screened base = designs.screen(design);
     if (!base.is_usable()) continue;
     const double min_gain = base.effective_time / wanted_time;
-    Account account{designs.budget().of_side_search() / static_cast<double>(bases.size())};
+    Account account{designs.budget().of_side_search()};
     for (const auto& [neighbour, result] : designs.screen_neighbours(base, /*start=*/{}, roles, account, min_gain))
       if (result.effective_time < wanted_time) candidates.push_back(result);
   }

@@ -45,7 +45,7 @@ std::vector<Neighbour> Screening::neighbours_that_may_gain(const Screened& from,
   SettingMenu* const settings = menu(from.design.nodes);
   if (settings == nullptr) return {};
   // Only its runs may show that a design is a trade-off.
-  if (has_single_chunks(study_.base())) roles.first = DesignRole::setting;
+  const RoleRange possible{has_single_chunks(study_.base()) ? DesignRole::setting : roles.first, roles.last};
 
   // A neighbour with rounds longer than `max_round_s` cannot gain enough, even if it loses nothing.
   const double max_round_s = scorer_.time_without_loss(from.runs) / min_gain;
@@ -55,9 +55,12 @@ std::vector<Neighbour> Screening::neighbours_that_may_gain(const Screened& from,
     // A ring passes its data on once for each other miner. For other neighbours, this bound is 0.
     const double min_round_s = neighbour.min_s_per_miner * (miners - 1);
     const bool is_slow_ring = min_round_s > max_round_s;
-    if (roles.contains(settings->apply(neighbour.design).role) && !is_slow_ring)
+    if (possible.contains(settings->apply(neighbour.design).role) && !is_slow_ring)
       neighbours.push_back(std::move(neighbour));
   }
+  // Begin with those that are known to have a wanted role, because the budget may not reach all.
+  std::ranges::stable_partition(
+      neighbours, [&](const Neighbour& neighbour) { return roles.contains(settings->apply(neighbour.design).role); });
   return neighbours;
 }
 
