@@ -62,6 +62,15 @@ class FewestNodes(Case):
         self.assertGreater(without_spares, 1.3 * largest)
         self.assertLess(decided, 1.1 * largest)
 
+    def test_long_tasks_leave_no_decision_far_from_the_largest_size(self):
+        network = tasks(600, {"type": "lognormal", "median": "2 s", "sigma": 0.8})
+        self.scale(network | {"network": {"link": {"latency": "50 ms"}}}, "20,100,400,700")
+        axes = [{"pointer": "/miners/0/count", "values": [self.decided()["nodes"], 700]}]
+        sweep = {"base": "out/decision.json", "axes": axes, "metrics": ["round_s"], "seed": 20_000, "new_seeds": False}
+        self.write("check.json", sweep)
+        decided, largest = self.printed_json("sweep", "check.json", "--seeds=200")["summary"]
+        self.assertLess(decided["mean"], 1.06 * largest["mean"])
+
     def test_the_curve_with_the_best_settings_has_times_that_were_simulated(self):
         self.scale(LARGE_INPUTS, "2,5,80")
         self.assertEqual([row["settings"] for row in self.table("best curve")], ["of the decision"] * 2 + ["as written"])
@@ -81,7 +90,9 @@ class Budget(Case):
         miners = [{"name": "good", "count": 199}, {"name": "throttled", "count": 1, "speed": "0.05 Gflop/s"}]
         network = {"rounds": 5, "task": task, "miners": miners, "faults": {"loss": {"rate": "0.01 %"}}}
         network["protocol"] = {"deadline": "1 h", "reassign": 1}
-        self.assertIn("times its `--budget`", self.scale(network, "1600", "--budget=1e6"))
+        text = self.scale(network, "1600", "--budget=1e6")
+        self.assertIn("a larger `--budget` may find a better design", text)
+        self.assertIn("times its `--budget`", text)
         text = self.scale(network, "200,800,1600", "--budget=1e7")
         self.assertLess(self.simulated_messages(), 1e7)
         self.assertNotIn("times its `--budget`", text)
@@ -100,7 +111,9 @@ class SameJob(Case):
 
     def test_a_caution_stands_once(self):
         network = tasks(256, "10 ms", result_size="8 MB") | {"network": FAST_LINKS}
-        self.assertEqual(self.scale(network, "16").count("Results must add up"), 1)
+        text = self.scale(network, "16")
+        self.assertEqual(text.count("Results must add up"), 1)
+        self.assertEqual(text.count("no longer gets a result for each shard"), 1)
 
 
 class Remedies(Case):

@@ -42,12 +42,15 @@ Clause promise_of_line(const ScaleReport& report, const DecisionLine& line) {
   return promise_of_design(report, line.design, line.long_run_s);
 }
 
-Clause faster_design(const DecisionLine& line) {
+Clause faster_design(const ScaleReport& report, const DecisionLine& line) {
   if (!line.faster) return {};
   const study::FasterDesign& faster = *line.faster;
   std::string settings = faster.has_same_settings ? "with these settings" : "with other settings";
   if (faster.set.empty()) settings = "as written";
-  return say("{} {} are only {} faster.", plural(faster.nodes, "node"), settings, format_percent(faster.gain - 1));
+  const std::string design = plural(faster.nodes, "node") + " " + settings;
+  const std::string gain = format_percent(faster.gain - 1);
+  if (is_ranked_by_throughput(report)) return say("{} have only {} more throughput.", design, gain);
+  return say("{} are only {} faster.", design, gain);
 }
 
 std::string time_as_written(const ScaleReport& report, const study::CurvePoint& written) {
@@ -123,7 +126,7 @@ class LineWriter {
         std::string{names.title},
         {.topic = std::string{names.topic}, .rank = FindingRank::answer, .clause = sentence, .values = values});
     findings_.add(table_of_settings(design.set, naming_of(report_)), FindingRank::basis);
-    if (line != nullptr) findings_.add(names.topic, FindingRank::basis, faster_design(*line));
+    if (line != nullptr) findings_.add(names.topic, FindingRank::basis, faster_design(report_, *line));
     findings_.add(names.topic, FindingRank::basis, join_clauses(notes, " "));
     const std::string program =
         folder_.empty() ? std::filesystem::path{program_name()}.filename().string() : program_name();

@@ -35,6 +35,17 @@ std::string budget_word(double messages) {
   return fmt::format("{}e{}", std::ceil(messages / std::pow(10, power)), power);
 }
 
+Clause words_of_budget(const study::Decision& decision) {
+  constexpr double kNotablyOver = 1.5;
+  const Clause cut = decision.has_unfinished_climb
+                         ? "it has ended the search for settings, so a larger `--budget` may find a better design"
+                         : "";
+  if (decision.spent_share <= kNotablyOver) return cut;
+  const Clause over = fmt::format("the search needed {:.1f} times its `--budget`, to give each finalist a whole run",
+                                  decision.spent_share);
+  return join_clauses({cut, over}, "; ");
+}
+
 Clause words_of_failures(const std::vector<study::FailedRun>& runs) {
   const study::FailedRun& first = runs.front();
   const std::string settings = first.set.empty() ? "as written" : "with `" + set_arguments(first.set) + "`";
@@ -52,12 +63,7 @@ void add_untried(const study::Decision& decision, Naming naming, Findings& findi
         say("{} (too slow to simulate without `--budget {}`)", untried_words(decision.too_slow, naming),
             budget_word(std::ranges::min(decision.too_slow, {}, &study::Untried::needed_budget).needed_budget)),
         "untried");
-  constexpr double kNotablyOver = 1.5;
-  if (decision.spent_share > kNotablyOver)
-    findings.add("limit", FindingRank::line,
-                 fmt::format("the search needed {:.1f} times its `--budget`, to give each finalist a whole run",
-                             decision.spent_share),
-                 "budget");
+  findings.add("limit", FindingRank::line, words_of_budget(decision), "budget");
   if (decision.unlisted_changes > 0)
     findings.add("limit", FindingRank::detail,
                  say("{} that may gain; a larger `--budget` confirms and lists more",

@@ -135,6 +135,7 @@ struct Decision {
   std::vector<BestPoint> best_curve{};   ///< each listed size with a result, ascending
   std::uint64_t fastest_nodes = 0;       ///< the size of BestPoint::Settings::of_fastest
   double spent_share = 0;                ///< of the budget; above 1 if that is too small for the races
+  bool has_unfinished_climb = false;     ///< the budget has ended it
   bool counts_flop = false;              ///< otherwise a throughput counts shards
   bool misses_all_ratings = false;       ///< as written, at every listed size that does work
 };

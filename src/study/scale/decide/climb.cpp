@@ -55,6 +55,7 @@ Screened Climb::from(const ScaleDesign& first, Sizes sizes) {
     Screened next = with_best_values(best);
     next = without_idle_values(std::move(next));
     if (sizes == Sizes::all) next = at_best_size(next);
+    if (account_.is_spent() && role_ == DesignRole::setting && sizes == Sizes::all) screening_.note_unfinished_climb();
     if (next.design == best.design || account_.is_spent()) return next;
     STAKEMINE_ASSERT(next.penalised_time < best.penalised_time, "each step of a climb is an improvement");
     best = std::move(next);

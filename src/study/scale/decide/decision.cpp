@@ -113,6 +113,7 @@ class DecisionSearch {
     });
 
     // Add the facts of the study.
+    decision.has_unfinished_climb = designs_.has_unfinished_climb();
     decision.has_quorum = scorer_.has_quorum();
     decision.has_regions = !study_.base().network.make()->places().empty();
     decision.max_rounds = evaluator_.rounds(Length::whole);
@@ -240,6 +241,11 @@ class DecisionSearch {
     design.interval = promise.time_s.interval;
     design.is_confirmed = promise.doubts.is_confirmed();
     design.cautions = cautions_of(promise.change, study_.base());
+    // Finer shards have smaller results, and a caution of their own.
+    const bool keeps_shards =
+        std::ranges::none_of(promise.change, [](const FieldChange& field) { return field.path.front() == "task"; });
+    if (keeps_shards && !promise.change.empty() && designs_.drops_results(promise.nodes, promise.runs))
+      design.cautions.emplace_back("The coordinator no longer gets a result for each shard.");
     const std::optional<std::string>& stop_when = study_.base().stop_when;
     if (stop_when && study_.options().target_accuracy)
       design.cautions.push_back(fmt::format("The target replaces your `stop_when`, which was `{}`.", *stop_when));

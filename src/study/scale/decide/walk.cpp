@@ -45,11 +45,12 @@ Walk::Walk(Designs& designs, const ScaleDesign& winner, std::uint64_t rounds, Se
 
 Knee Walk::down() {
   if (!steps_.front().is_usable()) return knee_;
+  compare_with_largest();
   halve();
   choose_fastest();
   std::optional<ScaleDesign> too_small;
   for (const Screened& step : std::views::reverse(steps_)) {
-    if (step.design == knee_.fastest) break;
+    if (step.design == knee_.design) break;
     if (try_best_of(step.design, resized(too_small.value_or(step.design), step.design.nodes))) break;
     // Keep the settings of the smallest step. They have been fitted to the fewest nodes.
     too_small = resized(too_small.value_or(step.design), step.design.nodes);
@@ -97,11 +98,7 @@ Screened Walk::at_size(std::uint64_t nodes) {
   // No setting makes a size more efficient than 100 %.
   if (designs_.min_effective_time(nodes) > kNearlyAsFast * best_time_) return result;
   Climb climb{designs_, /*start=*/kept, DesignRole::setting, Climb::Vetoes::obeyed, account_};
-  Screened best = climb.from(kept, Climb::Sizes::only_first);
-  // A change that gains too little for the climb is still worth it if it saves half of the nodes.
-  if (best.effective_time > kNearlyAsFast * best_time_ && !climb.seen().empty())
-    best = std::ranges::min(climb.seen(), {}, &Screened::effective_time);
-  return designs_.screen(best.design);
+  return designs_.screen(climb.from(kept, Climb::Sizes::only_first).design);
 }
 
 void Walk::halve() {
@@ -124,10 +121,22 @@ double Walk::time_in_race(const Screened& design) {
   return designs_.scorer().effective_time(evaluator.race_runs(design.design.nodes, *change, rounds_, seeds));
 }
 
+// The race charges a design for its nodes, so the largest size may be slightly faster than the winner.
+void Walk::compare_with_largest() {
+  const Screened& winner = steps_.front();
+  if (winner.design.nodes >= designs_.largest()) return;
+  const Screened largest = designs_.screen(resized(winner.design, designs_.largest()));
+  if (!looks_near(largest)) return;
+  const double slowdown = time_in_race(winner) / time_in_race(largest);
+  const bool is_faster = std::isfinite(slowdown) && slowdown > 1;
+  // A larger gap is luck, because the race would have preferred that size.
+  if (is_faster && slowdown <= kNearlyAsFast) knee_ = {winner.design, largest.design, slowdown};
+}
+
 // A climb may have found settings with which fewer nodes beat the winner. The others must then come near that design.
 void Walk::choose_fastest() {
   const auto best = std::ranges::find(steps_, best_time_, &Screened::effective_time);
-  if (best == steps_.begin() || time_in_race(*best) >= time_in_race(steps_.front())) return;
+  if (best == steps_.begin() || time_in_race(*best) >= time_in_race(designs_.screen(knee_.fastest))) return;
   if (try_design(*best)) knee_ = {best->design, best->design};
 }
 

@@ -15,7 +15,7 @@ namespace stakemine::study {
 
 struct Knee {
   ScaleDesign design{};   ///< has the fewest nodes
-  ScaleDesign fastest{};  ///< equals `design` if no smaller one is nearly as fast
+  ScaleDesign fastest{};  ///< may be `design`
   double slowdown = 1;    ///< the ratio of their effective times
 };
 
@@ -36,6 +36,7 @@ class Walk {
   [[nodiscard]] Screened at_size(std::uint64_t nodes);
   [[nodiscard]] double time_in_race(const Screened& design);
   bool try_best_of(const ScaleDesign& first, const ScaleDesign& second);
+  void compare_with_largest();
   void halve();
   void choose_fastest();
   void bisect(ScaleDesign too_small);

@@ -150,11 +150,11 @@ Winner winner_with_fewest_nodes(Designs& designs, const ScaleDesign& design, std
   const bool is_main_line = designs.screen(design).role == DesignRole::setting;
   Walk walk{designs, design, rounds, is_main_line ? Walk::Settings::climbed : Walk::Settings::kept};
   const ScaleDesign smallest = walk.down().design;
-  if (smallest == design) return measure_winner(designs, design);
-
-  // Fewer nodes may not need all changes.
-  const ScaleDesign simpler = with_fewest_changes(designs, designs.screen(smallest), rounds);
-  if (simpler != smallest) walk.try_design(designs.screen(simpler));
+  if (smallest != design) {
+    // Fewer nodes may not need all changes.
+    const ScaleDesign simpler = with_fewest_changes(designs, designs.screen(smallest), rounds);
+    if (simpler != smallest) walk.try_design(designs.screen(simpler));
+  }
   Winner winner = measure_winner(designs, walk.knee().design);
   if (!winner.exists()) return measure_winner(designs, design);
   winner.fastest = walk.knee().fastest;

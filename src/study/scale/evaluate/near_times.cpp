@@ -69,7 +69,7 @@ class Evaluator::SmallerDesign final : public Candidate {
   NoisyRuns repeat_with_noise() override { return {}; }  // The promise has that test.
 
   std::optional<Sample> measure(SeedRange seeds, Hardware /*hardware*/) override {
-    constexpr std::uint64_t kMinSeedsWithFaults = 12;
+    constexpr std::uint64_t kMinSeedsUnderNoise = 12;
     ruling_ = Ruling::untested;
     const auto runs = map_together(designs_, [&](const SizedChange& design) {
       return evaluator_.race_runs(design.nodes, design.change, rounds_, seeds.count);
@@ -90,7 +90,9 @@ class Evaluator::SmallerDesign final : public Candidate {
       sample.runs.push_back(smaller[seed].facts);
     }
     sample.constraints = {is_near, Constraint{.holds = !gives_worse_results(smaller, fastest, scorer)}};
-    if (experiment::has_chance_faults(evaluator_.study_.base())) sample.min_seeds = kMinSeedsWithFaults;
+    // A few seeds often miss the long rounds that a fault or a long shard causes.
+    const bool varies = statistics::standard_deviation(fastest_times).value_or(0) > kNotableDrift * unit;
+    if (varies || experiment::has_chance_faults(evaluator_.study_.base())) sample.min_seeds = kMinSeedsUnderNoise;
     return sample;
   }
 

@@ -25,16 +25,20 @@ Screened Screening::with_times(const ScaleDesign& design, std::vector<Probe> run
 }
 
 DesignRole Screening::role_of(const ScaleDesign& design, std::span<const Probe> runs) {
-  constexpr double kTolerance = 0.99;
   const AppliedDesign& values = applied(design);
-  const bool may_change_job = has_single_chunks(study_.base()) && !values.change.empty();
-  if (!may_change_job || values.role >= DesignRole::trade_off) return values.role;
+  if (values.change.empty() || values.role >= DesignRole::trade_off) return values.role;
+  return drops_results(design.nodes, runs) ? DesignRole::trade_off : values.role;
+}
+
+bool Screening::drops_results(std::uint64_t nodes, std::span<const Probe> runs) {
+  constexpr double kTolerance = 0.99;
+  if (!has_single_chunks(study_.base())) return false;
   // Divide the bytes as written by all chunks, so that backups and retries do not count as results that the job needs.
-  const double needed_bytes = mean_of_runs(short_runs({design.nodes}), &Probe::bytes_of_chunk);
+  const double needed_bytes = mean_of_runs(short_runs({nodes}), &Probe::bytes_of_chunk);
   const auto delivers_less = [&](const Probe& run) {
     return run.bytes_of_shard.value_or(INFINITY) < kTolerance * needed_bytes;
   };
-  return std::ranges::any_of(runs, delivers_less) ? DesignRole::trade_off : values.role;
+  return std::ranges::any_of(runs, delivers_less);
 }
 
 Screened Screening::screen(const ScaleDesign& design, const ScaleDesign& start) {

@@ -59,9 +59,10 @@ class Screening {
   [[nodiscard]] std::vector<ScreenedNeighbour> screen_neighbours(const Screened& from, const ScaleDesign& start,
                                                                  RoleRange roles, Account& account,
                                                                  double min_gain = kGainPerChange);
-  /// Returns the role of a design's values. If the user hands out single shards, a design whose runs deliver fewer
-  /// result bytes for each useful shard is at least a trade-off, whatever these values are.
+  /// Returns the role of a design's values, but at least a trade-off if it drops_results().
   [[nodiscard]] DesignRole role_of(const ScaleDesign& design, std::span<const Probe> runs);
+  /// Whether the user hands out single shards, and these runs deliver fewer result bytes for each useful one.
+  [[nodiscard]] bool drops_results(std::uint64_t nodes, std::span<const Probe> runs);
   /// Returns the effective time that a size would have at an efficiency of 100 %; 0 if it is unknown. No setting can
   /// beat it.
   [[nodiscard]] double min_effective_time(std::uint64_t nodes);
@@ -75,6 +76,10 @@ class Screening {
   [[nodiscard]] const Scorer& scorer() const { return scorer_; }
   [[nodiscard]] std::uint64_t largest() const { return largest_; }
   [[nodiscard]] const Budget& budget() const { return budget_; }
+
+  void note_unfinished_climb() { has_unfinished_climb_ = true; }
+  /// Whether the budget has ended a climb of the main line.
+  [[nodiscard]] bool has_unfinished_climb() const { return has_unfinished_climb_; }
 
  protected:
   /// Gives a design its runs, and the two times that follow from them.
@@ -92,6 +97,7 @@ class Screening {
   Scorer scorer_;
   std::uint64_t largest_;
   Budget budget_;
+  bool has_unfinished_climb_ = false;
 };
 
 }  // namespace stakemine::study
