@@ -65,7 +65,6 @@ void name_old_curve(OldList& list) {
 // and their rate (since 0.7.0), five further members of RunWork, the number of the regions' values, and a marker.
 // \param paths of the metrics.
 void name_old_work(OldList& list, std::span<const std::string> paths) {
-  using namespace common_figure;
   constexpr double kMarkerWithFlop = -0x1.776f726cp+40;
   constexpr double kMarkerWithoutFlop = -0x1.776f726bp+40;
   const bool has_flop = list.last() == kMarkerWithFlop;
@@ -73,11 +72,13 @@ void name_old_work(OldList& list, std::span<const std::string> paths) {
   list.take_last();
   const std::size_t regions = list.take_count(paths.size());
   // Only the lowest bit is this flag. Version 0.7.0 stored further flags above it.
-  list.store(kDecidedByStart, std::fmod(list.take_last().value_or(0), 2));
-  for (const char* name : {kLostShare, kRounds, kAssigned, kUseful}) list.name_last(name);
+  list.store(common_figure::kDecidedByStart, std::fmod(list.take_last().value_or(0), 2));
+  for (const char* name :
+       {common_figure::kLostShare, common_figure::kRounds, common_figure::kAssigned, common_figure::kUseful})
+    list.name_last(name);
   if (has_flop) {
-    list.name_last(kUsefulFlopRate);
-    list.name_last(kUsefulFlop);
+    list.name_last(common_figure::kUsefulFlopRate);
+    list.name_last(common_figure::kUsefulFlop);
   }
   for (std::size_t metric = regions; metric-- > 0;) list.name_last(name_of_regional_loss(paths[metric]));
 }
@@ -90,32 +91,35 @@ std::vector<std::string> stored_names_of(std::span<const MetricConfig> metrics) 
 
 // The list has the metrics, the judgement (since 0.3.0), the lost share, the subjects, the work, and a curve.
 void name_old_sweep_run(OldList list, std::span<const MetricConfig> metrics) {
-  using namespace common_figure;
   const std::vector<std::string> names = stored_names_of(metrics);
   name_old_curve(list);
   name_old_work(list, names);
   // Without a judgement, a first metric that is NaN shows that the run has diverged.
   const bool has_diverged = list.size() <= names.size() && std::isnan(list.first().value_or(0));
-  if (has_diverged) list.store(kOutcome, static_cast<double>(experiment::Outcome::diverged));
+  if (has_diverged) list.store(common_figure::kOutcome, static_cast<double>(experiment::Outcome::diverged));
   for (const std::string& name : names) list.name_first(name);
-  for (const char* name : {kOutcome, kMeasure, kQuality, kGuessAccuracy, kLostShare}) list.name_first(name);
+  for (const char* name : {common_figure::kOutcome, common_figure::kMeasure, common_figure::kQuality,
+                           common_figure::kGuessAccuracy, common_figure::kLostShare})
+    list.name_first(name);
   for (const MetricConfig& metric : metrics) list.name_first(name_of_subject(metric));
 }
 
 // The list has the measures of scale.csv, and since 0.3.0 the figures of the search. Later releases appended theirs.
 void name_old_scale_run(OldList list) {
-  using namespace common_figure;
-  using namespace probe_figure;
   for (const std::string_view name : kScaleMeasures) list.name_first(std::string{name});
-  for (const char* name : {kOutcome, "virtual_time_s", kWork, kDecisions, kLostShare}) list.name_first(name);
+  for (const char* name : {common_figure::kOutcome, "virtual_time_s", probe_figure::kWork, probe_figure::kDecisions,
+                           common_figure::kLostShare})
+    list.name_first(name);
   list.name_first("/round_s");  // It repeats the first measure.
   for (const char* name :
-       {kCost, kMeasure, kQuality, kDecidedByStart, kCommittedShare, kUsefulRate, kPayMoved, kUntimed, kRounds, kUseful,
-        kUsefulFlop, "time_to_target_s", "rounds_to_target", kTargetFigure, kSharesLink})
+       {probe_figure::kCost, common_figure::kMeasure, common_figure::kQuality, common_figure::kDecidedByStart,
+        probe_figure::kCommittedShare, probe_figure::kUsefulRate, probe_figure::kPayMoved, probe_figure::kUntimed,
+        common_figure::kRounds, common_figure::kUseful, common_figure::kUsefulFlop, "time_to_target_s",
+        "rounds_to_target", probe_figure::kTargetFigure, common_figure::kSharesLink})
     list.name_first(name);
   for (const char* name : kProbeWaitColumns) list.name_first(name);
-  for (const char* name : {"parallel_efficiency", "step_time_s", "wait_retry_s", "coordinator/utilisation", kIdleGroup,
-                           kRoundTrip, "wait_fetch_s", "wait_exchange_s"})
+  for (const char* name : {"parallel_efficiency", "step_time_s", "wait_retry_s", "coordinator/utilisation",
+                           probe_figure::kIdleGroup, probe_figure::kRoundTrip, "wait_fetch_s", "wait_exchange_s"})
     list.name_first(name);
 }
 

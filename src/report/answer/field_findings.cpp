@@ -22,7 +22,7 @@ class FieldFindings {
   explicit FieldFindings(const DesignStudy& designs) : study_(designs), goal_(designs.goal), result_(designs.result) {
     // An answer that only its check has run stands in place of the same value of the search.
     for (const Design& design : result_.designs)
-      if (design.has_all_seeds && !(is_safer_ && design.number == study_.chosen_design().number))
+      if (design.has_all_seeds && (!is_safer_ || design.number != study_.chosen_design().number))
         values_.push_back(&design);
     if (is_safer_) values_.push_back(&study_.chosen_design());
     std::ranges::sort(values_, {}, &Design::number);

@@ -155,7 +155,7 @@ std::string reason_of_check(const study::RankingCheck& check, const Ranking& ran
     return fmt::format("`{}` loses {} of its shards", ranking.best().name, format_loss(check.slower.lost_share()));
   const bool is_confirmed = ruling == study::Ruling::confirmed;
   const std::string rival = "`" + ranking.to_confirm().back()->name + "`";
-  const std::string more = "use more seeds (`repetitions`)";
+  std::string more = "use more seeds (`repetitions`)";
   if (check.reason == one_seed) return more;
   if (check.reason == lead) return "its lead over " + rival + (is_confirmed ? "" : "; " + more);
   if (check.reason == rival_failures) return rival + " " + failures_text(check.failures);

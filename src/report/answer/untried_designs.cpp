@@ -37,9 +37,9 @@ std::string budget_word(double messages) {
 
 Clause words_of_budget(const study::Decision& decision) {
   constexpr double kNotablyOver = 1.5;
-  const Clause cut = decision.has_unfinished_climb
-                         ? "it has ended the search for settings, so a larger `--budget` may find a better design"
-                         : "";
+  Clause cut = decision.has_unfinished_climb
+                   ? "it has ended the search for settings, so a larger `--budget` may find a better design"
+                   : "";
   if (decision.spent_share <= kNotablyOver) return cut;
   const Clause over = fmt::format("the search needed {:.1f} times its `--budget`, to give each finalist a whole run",
                                   decision.spent_share);

@@ -138,7 +138,8 @@ Clause doubts_text(const study::Doubts& doubts, const Evidence& evidence) {
   const bool has_only_later_doubts = doubts.ruling == study::Ruling::confirmed && !doubts.is_confirmed();
   Clause text = has_only_later_doubts ? Clause{} : ruling_text(doubts.ruling, evidence);
   if (doubts.is_transient) return join_clauses({text, "Not confirmed: it does not hold in longer runs."}, " ");
-  return text.empty() ? "Not confirmed: some of its tests have not run." : text;
+  if (text.empty()) return "Not confirmed: some of its tests have not run.";
+  return text;
 }
 
 void add_doubts(Findings& findings, const study::Doubts& doubts, Clause text) {

@@ -5,6 +5,7 @@
 #include "experiment/summary/coordinator_load.hpp"
 #include "experiment/summary/key_figures.hpp"
 #include "experiment/summary/lost_work.hpp"
+#include "experiment/summary/median_miner.hpp"
 #include "study/runs/round_trip.hpp"
 
 #include <algorithm>
@@ -212,7 +213,6 @@ std::optional<double> scale_figure(const TrialRecord& record, std::string_view n
 
 Figures measure_scale_run(const ScaleStudy& study, const experiment::ExperimentConfig& config,
                           const experiment::RunResult& result) {
-  using namespace probe_figure;
   const experiment::Summary& summary = result.summary;
   const auto rounds = static_cast<double>(summary.rounds);
   Figures figures;
@@ -227,17 +227,18 @@ Figures measure_scale_run(const ScaleStudy& study, const experiment::ExperimentC
   const double kept_shards = experiment::ended_shards(summary) - result.totals["lost_shards"].sum.value();
   const RunWork work = work_of(summary);
   const double flop_or_shards = work.useful_flop > 0 ? work.useful_flop : work.useful;
-  store_figure(figures, kWork, flop_or_shards / rounds);
-  store_figure(figures, kEffort, effort_of_run(config, summary));
+  store_figure(figures, probe_figure::kWork, flop_or_shards / rounds);
+  store_figure(figures, probe_figure::kEffort, effort_of_run(config, summary));
   store_bytes_of_results(summary, work.useful, figures);
-  store_figure(figures, kDecisions, count_probe_decisions(summary));
-  if (study.options().cost) store_figure(figures, kCost, study.options().cost(summary));
-  if (kept_shards > 0) store_figure(figures, kCommittedShare, work.useful / kept_shards);
-  if (summary.virtual_time_s > 0) store_figure(figures, kUsefulRate, work.useful / summary.virtual_time_s);
-  store_figure(figures, kPayMoved, experiment::moved_from_stake(result.miners, result.miners.reward));
-  if (experiment::has_untimed_messages(summary)) store_figure(figures, kUntimed, 1);
-  store_figure(figures, kIdleGroup, largest_idle_group(result.miners));
-  store_figure(figures, kRoundTrip, longest_round_trip_s(config, result.miners));
+  store_figure(figures, probe_figure::kDecisions, count_probe_decisions(summary));
+  if (study.options().cost) store_figure(figures, probe_figure::kCost, study.options().cost(summary));
+  if (kept_shards > 0) store_figure(figures, probe_figure::kCommittedShare, work.useful / kept_shards);
+  if (summary.virtual_time_s > 0)
+    store_figure(figures, probe_figure::kUsefulRate, work.useful / summary.virtual_time_s);
+  store_figure(figures, probe_figure::kPayMoved, experiment::moved_from_stake(result.miners, result.miners.reward));
+  if (experiment::has_untimed_messages(summary)) store_figure(figures, probe_figure::kUntimed, 1);
+  store_figure(figures, probe_figure::kIdleGroup, largest_idle_group(result.miners));
+  store_figure(figures, probe_figure::kRoundTrip, longest_round_trip_s(config, result.miners));
   return figures;
 }
 

@@ -12,7 +12,7 @@
 namespace stakemine::study {
 namespace {
 
-// A size is not worth the search if it has more than 1 / kMinRatioOfSizes of the nodes of the next one.
+// Two sizes that differ by a smaller factor are equally good answers.
 constexpr double kMinRatioOfSizes = 1.15;
 
 double ratio_of_sizes(std::uint64_t larger, std::uint64_t smaller) {
