@@ -364,5 +364,20 @@ class AllStudies(InFolder):
         self.assertEqual({"stakemine", "stakemine._results", "pandas", "numpy"} & set(loaded), {"stakemine"})
 
 
+class ShareOfRuns(unittest.TestCase):
+    def test_plans_and_sweeps_take_a_share(self):
+        count = "/miners/0/count"
+        miners = [{"count": 4, "slowdown": {"type": "lognormal", "sigma": 0.3}}]
+        network = {"rounds": 1, "task": {"type": "synthetic", "shards": 64, "shard_time": 1}, "miners": miners}
+        goal = {"require": "round_s <= 12 s", "in_runs": "90 %"}
+        plan = sm.plan(network, least={count: (1, 64)}, **goal)
+        self.assertEqual(plan.summary["in_runs"]["required"], 0.9)
+        self.assertGreaterEqual(plan.summary["in_runs"]["at_least"], 0.9)
+        self.assertGreater(plan.set[count], sm.plan(network, least={count: (1, 64)}, require=goal["require"]).value)
+        self.assertIn("in 90 % of the runs", sm.sweep(network, {count: [8, 16, 32]}, least="miners", **goal).answer)
+        with self.assertRaisesRegex(sm.ConfigError, "in_runs"):
+            sm.plan(network, least={count: (1, 64)}, **goal | {"in_runs": 1})
+
+
 if __name__ == "__main__":
     unittest.main()
