@@ -245,7 +245,7 @@ class Studies(unittest.TestCase):
     def test_scale_finds_the_fastest_size_and_advises_a_tree(self) -> None:
         fields = {"miners": [{}], "task": TASK | {"shards": 1000, "shard_work": 1e7}}
         text = said("scale", "--nodes", "25,100,500", "--repetitions", "1", protocol={"message_time": 0.001}, **fields)
-        for words in ("nodes: the coordinator's time per message", "aggregators", "Decision: 100 nodes"):
+        for words in ("nodes: the coordinator's time per message", "aggregators", "100 nodes as written are only"):
             self.assertIn(words, text)
 
     def test_scale_advises_larger_chunks(self) -> None:
