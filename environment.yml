@@ -17,6 +17,7 @@ dependencies:
   - expat=2
   - fmt=12
   - libboost-headers=1.91
+  - libutf8proc=2
   - minizip=4
   - nlohmann_json=3
   - tbb-devel=2023

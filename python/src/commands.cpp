@@ -41,17 +41,19 @@ report::ConfigInput input_of(const py::object& request) {
 }
 
 py::dict inspect_tables(const Texts& files, const std::string& label, const std::string& miners, const Texts& format,
-                        const std::string& kind, const std::string& column) {
-  const report::InspectOptions options{.file = files.at(0),
-                                       .label = label,
-                                       .miners = miners,
-                                       .format = config::parse_table_format(format),
-                                       .more_files = {files.begin() + 1, files.end()},
-                                       .kind = report::parse_file_kind(kind),
-                                       .column = column};
+                        const std::string& kind, const Texts& columns) {
+  report::InspectOptions options{.file = files.at(0),
+                                 .label = label,
+                                 .miners = miners,
+                                 .format = config::parse_table_format(format),
+                                 .more_files = {files.begin() + 1, files.end()},
+                                 .kind = report::parse_file_kind(kind)};
   LibraryCall call;
   report::Inspection inspection;
-  call.run([&] { inspection = report::inspect(options); });
+  call.run([&] {
+    for (const std::string& column : columns) report::state_column(options, column);
+    inspection = report::inspect(options);
+  });
   return call.with_notes(py::dict("config"_a = inspection.config,
                                   "description"_a = inspection.guess + inspection.description,
                                   "doubts"_a = inspection.proposal.doubts));

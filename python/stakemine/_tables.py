@@ -33,7 +33,7 @@ def inspect(
     describe: bool = False,
     kind: Literal["nodes", "links", "pings", "trace", "tasks", "weights", "data", "regression", "classification"]
     | None = None,
-    column: str | None = None,
+    column: str | Mapping[str, str] | None = None,
 ) -> dict[str, Any]:
     """A config that uses a file, as `stakemine inspect` proposes it. Its doubts are warnings.
 
@@ -43,10 +43,11 @@ def inspect(
     format    any of separator, decimal_comma, encoding, header_line and sheet; default: as the file shows
     describe  also print what each column holds, and what was guessed
     kind      what the rows are, as `--as` says it; default: guessed
-    column    the column with the durations of tasks, the stakes or the pings; default: found by its name
+    column    the column with the durations of tasks, the stakes or the pings, or a column for each role, such as
+              {"miner": "site"}; default: found by their names
     """
     files = path_texts("path", path)
-    made = _core.inspect(files, label or "", miners or "", _settings(format), kind or "", column or "")
+    made = _core.inspect(files, label or "", miners or "", _settings(format), kind or "", _column_words(column))
     warn_of(made["notes"] + made["doubts"])
     if describe:
         print(made["description"].rstrip())
@@ -109,10 +110,19 @@ def _folder_of(run: object) -> str:
     return path_text("run", run)
 
 
+def _column_words(column: str | Mapping[str, str] | None) -> list[str]:
+    """The words of --column."""
+    if not column:
+        return []
+    if isinstance(column, str):
+        return [column]
+    return [f"{role}={name}" for role, name in column.items()]
+
+
 def _settings(format: Mapping[str, Any] | None) -> list[str]:
     """The words of --format."""
     given = {key: value for key, value in (format or {}).items() if value is not None}
-    return [f"{key}={json.dumps(value) if isinstance(value, bool) else value}" for key, value in given.items()]
+    return [f"{key}={json.dumps(value) if isinstance(value, bool | dict) else value}" for key, value in given.items()]
 
 
 def _write_rows(rows: pandas.DataFrame, file: str) -> None:

@@ -30,6 +30,8 @@ bool is_listed(std::string_view key, const std::vector<std::string_view>& keys) 
 void refuse_key(const UnknownKey& unknown, Reader& reader) {
   if (reader.error_count() >= kMostHints) return reader.error(unknown.entry.value, "unknown key");
   reader.error_at(unknown.entry.key, unknown.entry.value, "unknown key; " + hint_for(unknown, reader));
+  const std::optional<std::string_view> meant = nearest_name(unknown.entry.key, unknown.legal);
+  if (meant && unknown.object.find(*meant) == nullptr) reader.respell({std::string{*meant}, unknown.entry.value});
 }
 
 // A list may have a million elements, so a place with an index of three digits is not noted.

@@ -44,6 +44,14 @@ class FittingFields {
     return found == all_.end() ? nullptr : found->field;
   }
 
+  [[nodiscard]] std::vector<std::string> places_named(std::string_view name) const {
+    std::vector<std::string> pointers;
+    for (const FieldPlace& candidate : all_)
+      if (candidate.field->name() == name && std::ranges::count(pointers, candidate.pointer) == 0)
+        pointers.push_back(candidate.pointer);
+    return pointers;
+  }
+
   [[nodiscard]] std::string example_named(std::string_view name) const {
     for (const FieldPlace& candidate : all_)
       if (candidate.field->name() == name && !example_of_field(*candidate.field).empty())
@@ -148,7 +156,10 @@ class KeyHint {
     if (!example.empty()) return "it is set elsewhere." + example;
     if (reader_.pointer().empty() && std::ranges::count(synonyms_of(key_), "base") > 0)
       return "a config includes no other; to vary one, run it with --set /POINTER=VALUE";
-    return "legal here: " + quoted_list(unknown_.legal, unknown_.legal.size()) + example_of_place(reader_);
+    const std::string legal = "legal here: " + quoted_list(unknown_.legal, unknown_.legal.size());
+    if (const std::vector<std::string> places = fitting_.places_named(key_); places.size() == 1)
+      return fmt::format(R"(it is set in "{}"; {})", places.front(), legal);
+    return legal + example_of_place(reader_);
   }
 
  private:

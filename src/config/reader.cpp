@@ -4,10 +4,12 @@
 #include "stakemine/core/error.hpp"
 
 #include "config/key_hints.hpp"
+#include "config/mistakes.hpp"
 #include "input/json/pointer_token.hpp"
 
 #include <algorithm>
 #include <cmath>
+#include <filesystem>
 
 #include <fmt/core.h>
 
@@ -16,6 +18,11 @@ namespace {
 
 constexpr std::size_t kMaximumShown = 50;
 
+bool is_pipe(const NamedFile& named) {
+  std::error_code ignored;
+  return !named.stamp.is_regular && std::filesystem::exists(named.file.path, ignored);
+}
+
 }  // namespace
 
 Reader::Reader(std::string file, std::string directory) : file_(std::move(file)), directory_(std::move(directory)) {}
@@ -23,7 +30,8 @@ Reader::Reader(std::string file, std::string directory) : file_(std::move(file))
 void Reader::error(const Value& at, std::string_view message) {
   if (error_count_++ >= kMaximumShown) return;
   const std::string place = at.line == 0 ? file_ : fmt::format("{}:{}", file_, at.line);
-  problems_.push_back({at.line, fmt::format("{}: {}: {}", place, pointer_.empty() ? "/" : pointer_, message)});
+  std::string text = fmt::format("{}: {}: {}", place, pointer_.empty() ? "/" : pointer_, message);
+  mistakes_.push_back({at.line, pointer_, std::move(text)});
 }
 
 void Reader::error_at(std::string_view key, const Value& at, std::string_view message) {
@@ -31,16 +39,21 @@ void Reader::error_at(std::string_view key, const Value& at, std::string_view me
   error(at, message);
 }
 
+void Reader::respell(Entry entry) {
+  if (error_count_ <= kMaximumShown) mistakes_.back().respelled = std::move(entry);
+}
+
 void Reader::throw_if_errors() const {
   if (error_count_ == 0) return;
-  auto sorted = problems_;
-  std::ranges::stable_sort(sorted, {}, &Problem::line);
+  auto sorted = mistakes_;
+  std::ranges::stable_sort(sorted, {}, &Mistake::line);
   std::vector<std::string> lines;
-  for (const Problem& problem : sorted) lines.push_back(problem.text);
+  for (const Mistake& mistake : sorted) lines.push_back(mistake.text);
   shorten_repeated_examples(lines);
   if (error_count_ > kMaximumShown)
     lines.push_back(fmt::format("{}: … and {} more", file_, error_count_ - kMaximumShown));
-  throw UserError(std::move(lines));
+  const bool has_pipe = std::ranges::any_of(files, is_pipe);
+  throw Mistakes(std::move(lines), std::move(sorted), error_count_ <= kMaximumShown && !has_pipe);
 }
 
 Reader::Step::Step(Reader& reader, std::string_view token) : reader_(reader), length_(reader.pointer_.size()) {

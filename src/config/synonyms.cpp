@@ -59,6 +59,7 @@ constexpr std::array kSynonyms{
     Synonyms{"applies_to", "weighs affects"},
     Synonyms{"work_cost", "cost costs"},
     Synonyms{"network", "topology net"},
+    Synonyms{"exchange", "gateway gateways relay relays aggregators"},
     Synonyms{"fan_in", "fanout arity branching"},
     Synonyms{"hub", "server coordinator master"},
     Synonyms{"faults", "failures outages"},

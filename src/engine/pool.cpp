@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/pool.hpp"
 
+#include "stakemine/core/error.hpp"
+
 #include "core/platform/thread_room.hpp"
 #include "engine/thread_limits.hpp"
 
@@ -12,6 +14,7 @@
 #include <set>
 #include <utility>
 
+#include <fmt/core.h>
 #include <oneapi/tbb/global_control.h>
 #include <oneapi/tbb/info.h>
 #include <oneapi/tbb/parallel_for.h>
@@ -126,6 +129,8 @@ bool keeps_limit_of_workers() {
 namespace {
 
 std::atomic<unsigned> waiting_tasks{0};
+std::atomic<unsigned> waiting_workers{0};
+thread_local unsigned waits_of_this_worker = 0;  // A study and its run may both wait.
 
 // Asking for the context of a thread that oneTBB does not know would make an arena for it.
 bool is_in_task() {
@@ -139,14 +144,30 @@ unsigned spare_workers(Pool::Callers callers) {
   return callers == Pool::Callers::stay_outside && waiting_tasks > 0 ? 1 : 0;
 }
 
+// oneTBB obeys the lowest of all limits, so that of a host program cannot be raised. If all workers that it allows wait
+// for runs, a pool without a helping caller would never get one.
+void refuse_pool_without_workers() {
+  using Limit = oneapi::tbb::global_control;
+  const std::size_t limit = Limit::active_value(Limit::max_allowed_parallelism);
+  const std::size_t waiting = waiting_workers;
+  if (waiting == 0 || waiting + 1 < limit) return;
+  throw UserError(fmt::format(
+      "/runtime/clock: a run on the wall clock needs workers of oneTBB, but your program's global_control allows {} "
+      "threads, and all its workers wait for runs; remove that limit, or start the runs from threads of your own",
+      limit));
+}
+
 }  // namespace
 
-WaitingCaller::WaitingCaller() : is_in_task_(is_in_task()) {
+// The first slot of an arena is that of the thread that has entered it.
+WaitingCaller::WaitingCaller() : is_in_task_(is_in_task()), is_worker_(is_in_task_ && Pool::slot() > 0) {
   if (is_in_task_) ++waiting_tasks;
+  if (is_worker_ && waits_of_this_worker++ == 0) ++waiting_workers;
 }
 
 WaitingCaller::~WaitingCaller() {
   if (is_in_task_) --waiting_tasks;
+  if (is_worker_ && --waits_of_this_worker == 0) --waiting_workers;
 }
 
 struct Pool::Arena {
@@ -159,7 +180,9 @@ struct Pool::Arena {
 };
 
 Pool::Pool(unsigned threads, Callers callers)
-    : arena_(std::make_unique<Arena>(threads + spare_workers(callers), callers)) {}
+    : arena_(std::make_unique<Arena>(threads + spare_workers(callers), callers)) {
+  if (callers == Callers::stay_outside) refuse_pool_without_workers();
+}
 
 Pool::~Pool() = default;
 

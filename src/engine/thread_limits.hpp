@@ -68,7 +68,7 @@ class WaitingCaller {
   ~WaitingCaller();
 
  private:
-  bool is_in_task_;
+  bool is_in_task_, is_worker_;
 };
 
 /// While it lives, "one thread per core" means at most `threads` to the calling thread. A value of 0 sets no limit.

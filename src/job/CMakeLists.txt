@@ -3,6 +3,7 @@ stakemine_module(NAME job
   SOURCES
     catalog.cpp
     config_files.cpp
+    hidden_mistakes.cpp
     folder_diff.cpp
     incentives_job.cpp
     inspect/file_kind.cpp

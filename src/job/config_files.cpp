@@ -18,6 +18,7 @@
 #include "experiment/run/memory.hpp"
 #include "game/play.hpp"
 #include "input/json/json.hpp"
+#include "job/hidden_mistakes.hpp"
 #include "job/work_metric_names.hpp"
 #include "learning/data/default_scaling.hpp"
 #include "report/answer/goal.hpp"
@@ -90,6 +91,15 @@ void validate_network(const ConfigInput& input, const std::function<void(const s
     notify(
         fmt::format("has more than {} groups, so its network was not built; only `run` finds mistakes that show then",
                     kMaxBuiltGroups));
+}
+
+void validate_whole_network(const ConfigInput& input, const std::function<void(const std::string&)>& notify) try {
+  validate_network(input, notify);
+} catch (const config::Mistakes& first) {
+  const auto check = [](const ConfigInput& corrected) { validate_network(corrected, {}); };
+  std::vector<std::string> lines = first.lines();
+  for (std::string& line : hidden_mistakes(input, first, check)) lines.push_back(std::move(line));
+  throw UserError(std::move(lines));
 }
 
 // Writes the speed of audits and the link of aggregators into the config, if it needs them and leaves them out.
@@ -169,7 +179,7 @@ void validate(const ConfigInput& input, const std::function<void(const std::stri
   } else if (kind == ConfigKind::stress) {
     (void)stress::read_stress_config(input.file, input.overrides);
   } else {
-    validate_network(input, notify);
+    validate_whole_network(input, notify);
   }
 }
 
@@ -179,7 +189,7 @@ std::vector<config::Explanation> explain(const ConfigInput& input) {
   config::Value given =
       input.text.empty() ? config::parse_json_file(input.file) : config::parse_json(input.text, input.file);
   if (kind == ConfigKind::network && experiment::has_old_defaults(input.file))
-    given = experiment::with_old_defaults(std::move(given));
+    given = experiment::with_old_defaults(std::move(given), input.file);
   for (const config::Override& change : input.overrides) config::apply_override(given, change);
   return config::explain(document_of(kind).root, resolved, given);
 }

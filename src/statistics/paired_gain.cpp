@@ -40,14 +40,6 @@ void check_pairs(const PairedProfits& pairs, const GainOptions& options) {
     throw UserError("detection_cost: expected a finite number ≥ 0");
 }
 
-// Returns t with P(T > t) = tail for Student's distribution. P(T² > t²) is the incomplete beta function of ν / (ν +
-// t²).
-double student_upper_quantile(double degrees_of_freedom, double tail) {
-  double rest = 0;
-  const double x = beta_quantile(degrees_of_freedom / 2, 0.5, 2 * tail, &rest);
-  return std::sqrt(degrees_of_freedom * rest / x);
-}
-
 // The mean of a Poisson distribution under which at most `count` events have the probability `tail`.
 double poisson_upper_limit(std::uint64_t count, double tail) {
   return gamma_upper_quantile(static_cast<double>(count) + 1, tail);

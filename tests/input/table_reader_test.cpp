@@ -75,9 +75,7 @@ TEST_F(Tables, OrdinaryFormsGiveTheSameRowsAndSayWhatWasAssumed) {
       {"name,stake\n,TAO\nKöln,1712.5\nBonn,3\nUlm,-4.25\n", "line 2 is skipped"},
       {"name,stake\nKöln,1712.5\n\uFEFF\"name\",stake\nBonn,3\nUlm,-4.25\n", "lines that repeat the header"},
       {"```csv\n" + kClean + "```\n", "are skipped"},
-      {test::in_latin_1(kClean), "Windows-1252"},
-      {test::in_utf_16(kClean), "UTF-16LE"},
-      {test::in_utf_16(kClean).substr(2), "UTF-16LE"},
+      {test::in_utf_16(kClean), ""},
       {test::gzipped(kClean.substr(0, 9)) + test::gzipped(kClean.substr(9)), ""}};
   for (const auto& [bytes, note] : forms)
     for (const char* const column : {"", "stake"}) {
@@ -86,10 +84,13 @@ TEST_F(Tables, OrdinaryFormsGiveTheSameRowsAndSayWhatWasAssumed) {
     }
 }
 
-// The sign of char differs between processors.
-TEST(WideEncoding, IsGuessedFromAsciiAlone) {
-  EXPECT_EQ(wide_encoding_of({"a\0b\0", 4}), "UTF-16LE");
-  EXPECT_EQ(wide_encoding_of({"\xE9\0\xF0\0", 4}), "");
+TEST_F(Tables, AnEncodingWithoutAMarkMustBeStated) {
+  const std::vector<std::pair<std::string, std::string>> forms{{test::in_latin_1(kClean), "windows-1252"},
+                                                               {test::in_utf_16(kClean).substr(2), "UTF-16LE"}};
+  for (const auto& [bytes, encoding] : forms) {
+    EXPECT_THAT(error(bytes), HasSubstr("--format encoding=" + encoding));
+    EXPECT_EQ(read(bytes, {.format = {.encoding = encoding}}), kRows);
+  }
 }
 
 TEST_F(Tables, AQuoteInsideAFieldIsText) {

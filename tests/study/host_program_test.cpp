@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A program that uses oneTBB itself, and calls stakemine as a library.
+#include "stakemine/core/error.hpp"
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/study/journal.hpp"
 #include "stakemine/study/study.hpp"
@@ -143,6 +144,27 @@ TEST_P(HostProgram, RunsItsParallelForBesideStudies) {
     is_done = true;
   }};
   while (!is_done) compute();
+}
+
+// Each task waits until all threads that the host allows are in a task, so that no worker is free.
+TEST_P(HostProgram, NamesItsOwnLimitIfNoWorkerIsLeft) {
+  constexpr int kThreads = 2;
+  const Limit of_host{Limit::max_allowed_parallelism, kThreads};
+  std::atomic<int> begun{0};
+  std::string refusal;
+  const auto run = [&](int) {
+    ++begun;
+    while (begun < kThreads) std::this_thread::yield();
+    EXPECT_EQ(experiment::simulate(network_of(GetParam(), 2)).summary.rounds, 2U);
+  };
+  try {
+    oneapi::tbb::task_arena{kThreads}.execute(
+        [&] { oneapi::tbb::parallel_for(0, kThreads, run, oneapi::tbb::simple_partitioner{}); });
+  } catch (const UserError& error) {
+    refusal = error.what();
+  }
+  const bool names_limit = refusal.find("global_control allows 2 threads") != std::string::npos;
+  EXPECT_EQ(names_limit, GetParam() == "wall") << refusal;
 }
 
 INSTANTIATE_TEST_SUITE_P(Clocks, HostProgram, testing::Values("virtual", "wall"));

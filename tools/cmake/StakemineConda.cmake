@@ -8,7 +8,7 @@
 function(stakemine_needs_environment result prefix)
   set(${result} OFF PARENT_SCOPE)
   list(APPEND CMAKE_IGNORE_PREFIX_PATH "${prefix}")
-  foreach(header boost/version.hpp oneapi/tbb.h nlohmann/json.hpp fmt/core.h zlib.h xxhash.h CLI/CLI.hpp)
+  foreach(header boost/version.hpp oneapi/tbb.h nlohmann/json.hpp fmt/core.h zlib.h xxhash.h utf8proc.h CLI/CLI.hpp)
     set(elsewhere NOTFOUND)
     find_path(elsewhere ${header} NO_CACHE)
     if(NOT elsewhere AND EXISTS "${prefix}/include/${header}")

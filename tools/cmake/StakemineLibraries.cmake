@@ -39,6 +39,10 @@ stakemine_find(fmt 9 libfmt-dev fmt)
 stakemine_find(ZLIB 1.2 zlib1g-dev zlib)
 find_path(STAKEMINE_XXHASH_INCLUDE_DIR xxhash.h DOC "Folder with xxhash.h")
 stakemine_need(xxHash 0.8 libxxhash-dev xxhash STAKEMINE_XXHASH_INCLUDE_DIR xxhash_VERSION)
+# The static library is preferred, because the shared one has another name in each release of Debian.
+find_path(STAKEMINE_UTF8PROC_INCLUDE_DIR utf8proc.h DOC "Folder with utf8proc.h")
+find_library(STAKEMINE_UTF8PROC_LIBRARY NAMES libutf8proc.a utf8proc NAMES_PER_DIR DOC "The library utf8proc")
+stakemine_need(utf8proc 2.8 libutf8proc-dev libutf8proc STAKEMINE_UTF8PROC_INCLUDE_DIR utf8proc_VERSION)
 if(PROJECT_IS_TOP_LEVEL)  # Only the program needs it.
   stakemine_find(CLI11 2.1 libcli11-dev cli11)
 else()

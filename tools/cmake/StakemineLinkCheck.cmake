@@ -7,6 +7,7 @@ function(stakemine_check_libraries)
 #include <iostream>
 #include <fmt/core.h>
 #include <iconv.h>
+#include <utf8proc.h>
 #include <zlib.h>
 #ifdef HAS_EXPAT
 #include <expat.h>
@@ -20,6 +21,7 @@ int main() {
   std::unique_lock lock{mutex};
   std::condition_variable{}.wait(lock, [] { return zlibVersion() != nullptr; });
   iconv_open("UTF-8", "UTF-8");
+  utf8proc_version();
 #ifdef HAS_EXPAT
   XML_ExpatVersion();
 #endif
@@ -30,7 +32,8 @@ int main() {
 }
 ]])
   set(libraries Threads::Threads Boost::headers TBB::tbb nlohmann_json::nlohmann_json fmt::fmt ZLIB::ZLIB CLI11::CLI11)
-  set(includes ${STAKEMINE_XXHASH_INCLUDE_DIR})
+  list(APPEND libraries ${STAKEMINE_UTF8PROC_LIBRARY})
+  set(includes ${STAKEMINE_XXHASH_INCLUDE_DIR} ${STAKEMINE_UTF8PROC_INCLUDE_DIR})
   set(definitions -DFMT_DEPRECATED_HEAVY_CORE)
   if(STAKEMINE_ICONV_LIBRARY)
     list(APPEND libraries ${STAKEMINE_ICONV_LIBRARY})

@@ -53,7 +53,7 @@ endif()
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME libstakemine-dev)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS
-  "stakemine (= ${PROJECT_VERSION}), libboost-dev, libfmt-dev, libtbb-dev, nlohmann-json3-dev, zlib1g-dev, libminizip-dev, libexpat1-dev")
+  "stakemine (= ${PROJECT_VERSION}), libboost-dev, libfmt-dev, libtbb-dev, nlohmann-json3-dev, zlib1g-dev, libutf8proc-dev, libminizip-dev, libexpat1-dev")
 set(CPACK_DEBIAN_DEVELOPMENT_DESCRIPTION "This package has the C++ headers, the static libraries and the CMake
 package, for programs that run simulations or add rules of their own.")
 

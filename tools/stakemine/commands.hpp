@@ -153,7 +153,7 @@ int new_command(const NewArguments& arguments);
 struct InspectArguments {
   std::vector<std::string> files;
   std::string label, miners;        ///< names of columns; empty: guessed
-  std::string column;               ///< of durations, stakes or pings; empty: found by its name
+  std::vector<std::string> columns;  ///< ROLE=NAME, or the NAME of the durations, stakes or pings
   std::string kind;                 ///< the name of a report::FileKind; empty: guessed
   std::vector<std::string> format;  ///< KEY=VALUE of config::TableFormat
 };

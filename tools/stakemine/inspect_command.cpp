@@ -18,13 +18,14 @@ int inspect_command(const InspectArguments& arguments) {
   report::Inspection inspection;
   {
     const HeldNotes after_guess;
-    inspection = report::inspect({.file = arguments.files.front(),
-                                  .label = arguments.label,
-                                  .miners = arguments.miners,
-                                  .format = config::parse_table_format(arguments.format),
-                                  .more_files = {arguments.files.begin() + 1, arguments.files.end()},
-                                  .kind = report::parse_file_kind(arguments.kind),
-                                  .column = arguments.column});
+    report::InspectOptions options{.file = arguments.files.front(),
+                                   .label = arguments.label,
+                                   .miners = arguments.miners,
+                                   .format = config::parse_table_format(arguments.format),
+                                   .more_files = {arguments.files.begin() + 1, arguments.files.end()},
+                                   .kind = report::parse_file_kind(arguments.kind)};
+    for (const std::string& column : arguments.columns) report::state_column(options, column);
+    inspection = report::inspect(options);
     std::cerr << inspection.guess;
   }
   std::cerr << inspection.description

@@ -147,8 +147,11 @@ void add_inspect(CLI::App& app, InspectArguments& arguments) {
       ->type_name("FILE");
   inspect.add_option("--as", arguments.kind, "What the rows of the file are (default: guessed)")
       ->type_name("nodes|links|pings|trace|tasks|weights|data|regression|classification");
-  inspect.add_option("--column", arguments.column, "The column of durations, stakes or pings (default: by its name)")
-      ->type_name("NAME");
+  inspect
+      .add_option("--column", arguments.columns,
+                  "Give a column a role, as in miner=site. A name alone has the durations, stakes or pings")
+      ->allow_extra_args(false)
+      ->type_name("[ROLE=]NAME");
   inspect.add_option("--label", arguments.label, "The column to predict (default: guessed from names and values)")
       ->type_name("COLUMN");
   inspect

@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -47,6 +48,13 @@ struct UnlistedChoice {
 /// By JSON pointer.
 using UnlistedChoices = std::map<std::string, UnlistedChoice>;
 
+struct Mistake {
+  std::uint32_t line = 0;
+  std::string pointer{};
+  std::string text{};                 ///< the whole line of the error
+  std::optional<Entry> respelled{};  ///< a misspelt key in its legal spelling, with its value
+};
+
 /// The current place in a document that is being read. Reading continues after errors. Not thread-safe.
 class Reader {
  public:
@@ -58,6 +66,8 @@ class Reader {
   void error(const Value& at, std::string_view message);
   /// Records an error for a key below the current place.
   void error_at(std::string_view key, const Value& at, std::string_view message);
+  /// Notes the key that the last error's unknown key stands for.
+  void respell(Entry entry);
 
   [[nodiscard]] std::size_t error_count() const { return error_count_; }
   /// \throws UserError with all recorded errors, in the order of the file, if there are any.
@@ -103,14 +113,10 @@ class Reader {
   [[nodiscard]] FieldOptions resolve(const FieldOptions& options) const;
 
  private:
-  struct Problem {
-    std::uint32_t line;
-    std::string text;
-  };
   std::string file_;
   std::string directory_;
   std::string pointer_;
-  std::vector<Problem> problems_;
+  std::vector<Mistake> mistakes_;
   std::size_t error_count_ = 0;
 };
 

@@ -2,6 +2,8 @@
 /// The format of a table, as far as a config states it. The reader (table_reader.hpp) finds out what is absent.
 #pragma once
 
+#include "stakemine/input/value.hpp"
+
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -24,6 +26,7 @@ struct TableFormat {
   std::optional<std::string> sheet{};             ///< of a workbook
   std::optional<std::string> list{};              ///< of a JSON file: the keys that lead to it, joined by full stops
   std::optional<bool> comments{};                 ///< whether a full row that begins with "#" is skipped
+  std::optional<Value> columns{};                 ///< an object with the name of a column for each role
   static const ObjectDescription& description();  ///< defined in the module `config`
 };
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Opens a user's file as text. It unpacks gzip and a zip archive with one table, turns a sheet of an xlsx workbook
-/// into CSV, and converts UTF-16, UTF-32 and a given encoding to UTF-8. All of these are held in memory; any other text
-/// is read from the file as it is.
+/// into CSV, and converts a stated encoding to UTF-8. All of these are held in memory; any other text is read from the
+/// file as it is.
 #pragma once
 
 #include "stakemine/core/byte_source.hpp"

@@ -39,6 +39,9 @@ struct InspectOptions {
   std::string column{};                   ///< has the durations of tasks, the stakes or the pings; empty: by its name
 };
 
+/// Takes a value of `--column`: ROLE=NAME, or the NAME for InspectOptions::column. \throws UserError
+void state_column(InspectOptions& options, const std::string& text);
+
 struct Inspection {
   learning::CsvProposal proposal;  ///< empty unless the file is data
   std::string description;         ///< lines about each column, the guesses and the doubts

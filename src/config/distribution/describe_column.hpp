@@ -37,6 +37,7 @@ Description<T>&& describe_quantity_column(Description<T>&& description) {
                                            R"(true for a latency whose column has a name such as "rtt" or "ping".)")
       .template field<std::optional<Value>>("where", &T::where, kWhereText)
       .template field<std::optional<std::string>>("distinct", &T::distinct, kDistinctText)
+      .template field<std::optional<std::string>>("sum_by", &T::sum_by, kSumByText)
       .template field<std::optional<std::string>>("count_column", &T::count_column, kCountColumnText)
       .template field<std::optional<Value>>("missing", &T::missing, kMissingText)
       .template field<std::optional<std::string>>(

@@ -276,7 +276,8 @@ const config::ObjectDescription& ExperimentConfig::description() {
                  "How long the coordinator waits for updates, and how it handles missing and wrong ones. Default: it "
                  "waits for all of them.")
           .field("exchange", &ExperimentConfig::exchange,
-                 "How updates travel, and how they are compressed. Default: uncompressed, to the coordinator.")
+                 "How updates travel, and how they are compressed. Default: uncompressed, to the coordinator."
+                 R"( Example: "exchange": {"type": "tree", "aggregators": 5 /* gateways that add up results */})")
           .field(
               "allocation", &ExperimentConfig::allocation,
               "How shards are allocated to miners. Default: by stake, with systematic sampling. Not allowed if "

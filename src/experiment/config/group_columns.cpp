@@ -36,7 +36,7 @@ config::Value distribution_of_column(const config::Value& column, const config::
   const config::Value* const draw = table.find("draw");
   if (distribution.find("type") == nullptr)
     distribution.set("type", draw != nullptr && draw->boolean() ? "empirical" : "csv");
-  for (const char* key : {"path", "format", "where", "distinct", "count_column"})
+  for (const char* key : {"path", "format", "where", "distinct", "sum_by", "count_column"})
     if (const config::Value* const value = table.find(key); value != nullptr && distribution.find(key) == nullptr)
       distribution.set(key, *value);
   return distribution;
@@ -57,6 +57,8 @@ class GroupColumns {
       reader_.error(column, R"(would have other rows than its table; move "path" and "where" to the table)");
     } else if (column.find("distinct") != nullptr || column.find("count_column") != nullptr) {
       reader_.error(column, R"(would have other rows than its table; move "distinct" and "count_column" to the table)");
+    } else if (column.find("sum_by") != nullptr) {
+      reader_.error(column, R"(would have other rows than its table; move "sum_by" to the table)");
     } else if (document_.find(key) != nullptr) {
       note_input(nodes_.path.path, fmt::format(R"(a group's own "{}" replaces the column of its table)", key));
     } else {

@@ -90,7 +90,8 @@ void RepeatedNames::warn(const std::string& path) {
   hashes_.erase(std::unique(hashes_.begin(), hashes_.end()), hashes_.end());
   if (hashes_.size() == rows) return;
   warn_of_input(path, fmt::format("{} rows have only {} name{}, but each row becomes a node; if a name means one "
-                                  R"(machine, keep one row for it with "distinct", or choose the rows with "where")",
+                                  R"(staker, add up its stakes with "sum_by"; if it means one machine, keep only its )"
+                                  R"(first row with "distinct", or choose the rows with "where")",
                                   rows, hashes_.size(), hashes_.size() == 1 ? "" : "s"));
 }
 
@@ -106,6 +107,7 @@ const config::ObjectDescription& NodeTable::description() {
           .field("format", &NodeTable::format, "How the table is written. Default: as the file shows.")
           .field("where", &NodeTable::where, config::kWhereText)
           .field("distinct", &NodeTable::distinct, config::kDistinctText)
+          .field("sum_by", &NodeTable::sum_by, config::kSumByText)
           .field("count_column", &NodeTable::count_column, config::kCountColumnText)
           .field("draw", &NodeTable::draw,
                  "Whether nodes draw their values, each column by itself. They then have no names, and may be more "

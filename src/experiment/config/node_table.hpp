@@ -20,7 +20,7 @@ struct NodeTable {
   config::InputFile path{};
   std::optional<config::TableFormat> format{};
   std::optional<config::Value> where{};
-  std::optional<std::string> distinct{}, count_column{};
+  std::optional<std::string> distinct{}, sum_by{}, count_column{};
   bool draw = false;
   std::optional<std::string> name{}, place{};  ///< columns; empty: none
   /// The name of a column, or an object with the options of the distribution "csv". Null: no column. Absent: the

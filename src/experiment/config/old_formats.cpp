@@ -8,6 +8,7 @@
 #include "config/json_file.hpp"
 #include "config/member_defaults.hpp"
 #include "config/spellings.hpp"
+#include "experiment/config/old_encodings.hpp"
 #include "input/json/json.hpp"
 #include "input/opening_old_study.hpp"
 
@@ -15,6 +16,7 @@
 #include <array>
 #include <filesystem>
 #include <initializer_list>
+#include <iterator>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -44,6 +46,9 @@ class JsonPlace {
     const config::Value* const name = value_->is_object() ? value_->find("type") : value_;
     return name != nullptr && name->is_string() && config::find_spelling(names, name->string());
   }
+
+  /// The text, or an empty one for any other value.
+  [[nodiscard]] std::string text() const { return value_ != nullptr && value_->is_string() ? value_->string() : ""; }
 
   [[nodiscard]] JsonPlace operator[](const std::string& key) const {
     if (value_ == nullptr || !value_->is_object()) return JsonPlace{nullptr};
@@ -226,6 +231,22 @@ void migrate_group(const JsonPlace& group) {
   for (const char* const column : kColumnsOfTable) table.assume(column, nullptr);
 }
 
+// Each section that names tables or topologies has a "format".
+void migrate_encodings(const JsonPlace& place, const std::filesystem::path& folder) {
+  for (const JsonPlace& child : place.children()) migrate_encodings(child, folder);
+  if (place["type"].is_one_of({"libsvm", "idx"}) || place["format"]["encoding"].exists()) return;
+  std::vector<JsonPlace> files{place["path"]};
+  for (const char* const list : {"paths", "more_paths"})
+    std::ranges::copy(place[list].children(), std::back_inserter(files));
+  for (const JsonPlace& file : files) {
+    if (file.text().empty()) continue;
+    const std::optional<std::string> encoding = old_encoding_of(folder / file.text());
+    if (!encoding) continue;
+    place.section("format").assume("encoding", *encoding);
+    return;
+  }
+}
+
 bool lists_file(const config::Value& manifest, const std::string& name) {
   if (const config::Value* const release = manifest.find("version"); release != nullptr && release->is_string())
     if (release->string() == "0.1.0")  // It listed no files.
@@ -270,7 +291,7 @@ bool has_old_defaults(const std::string& file) {
   return version && had_old_defaults(*version);
 }
 
-config::Value with_old_defaults(config::Value document) {
+config::Value with_old_defaults(config::Value document, const std::string& file) {
   const JsonPlace root{&document};
   migrate_network(root);
   migrate_outages(root["faults"]);
@@ -285,13 +306,15 @@ config::Value with_old_defaults(config::Value document) {
   migrate_rules(root);
   for (const char* const list : {"miners", "validators"})
     for (const JsonPlace& group : root[list].children()) migrate_group(group);
+  for (const char* const section : {"task", "miners", "validators", "network", "faults"})
+    migrate_encodings(root[section], std::filesystem::path{file}.parent_path());
   root["runtime"].remove("scale_rating_deadline");
   return document;
 }
 
 config::Value parse_migrated_config(const std::string& file) {
   config::Value document = config::parse_json_file(file);
-  return has_old_defaults(file) ? with_old_defaults(std::move(document)) : document;
+  return has_old_defaults(file) ? with_old_defaults(std::move(document), file) : document;
 }
 
 config::Value parse_config_file(const std::string& file) {

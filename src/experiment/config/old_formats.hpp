@@ -21,7 +21,8 @@ namespace stakemine::experiment {
 
 /// Writes the old value of each default that has changed, and removes the keys that are gone.
 /// \param document a resolved config, or a user's config, as a sweep stores its base.
-[[nodiscard]] config::Value with_old_defaults(config::Value document);
+/// \param file of the document, in whose folder its relative paths begin.
+[[nodiscard]] config::Value with_old_defaults(config::Value document, const std::string& file);
 
 /// Parses the config of a network, and migrates it if it has the old defaults. \throws UserError
 [[nodiscard]] config::Value parse_migrated_config(const std::string& file);

@@ -54,7 +54,7 @@ std::string table_name(const config::CsvColumn::Options& options) {
   const config::TableFormat format = options.format.value_or(config::TableFormat{});
   return options.path.path + '\0' + format.sheet.value_or("") + format.list.value_or("") + '\0' +
          (options.where ? config::to_json(*options.where) : "") + '\0' + options.distinct.value_or("") + '\0' +
-         options.count_column.value_or("") + (format.comments == true ? "#" : "");
+         options.sum_by.value_or("") + '\0' + options.count_column.value_or("") + (format.comments == true ? "#" : "");
 }
 
 // A group that reads the column.

@@ -2,6 +2,7 @@
 /// Reads the Graph Modelling Language (Himsolt 1997).
 #include "input/graph/graph_file.hpp"
 #include "input/text/cell_text.hpp"
+#include "input/text/code_points.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -43,12 +44,9 @@ std::string character_of_entity(std::string_view name) {
     if (std::from_chars(name.data(), end, code, is_hex ? 16 : 10).ptr != end) return {};
   }
   if (code == 0 || code > 0x10FFFF || (code >= 0xD800 && code < 0xE000)) return {};
-  if (code < 0x80) return {static_cast<char>(code)};
-  // UTF-8 has six bits in each following byte, and each of these takes one bit from the first.
-  std::string bytes;
-  std::uint32_t room = 0x40;
-  for (; code >= room; code >>= 6U, room >>= 1U) bytes.insert(0, 1, static_cast<char>(0x80U | (code & 0x3FU)));
-  return static_cast<char>(0x100U - 2 * room + code) + bytes;
+  std::string character;
+  append_utf8(code, character);
+  return character;
 }
 
 std::string without_entities(std::string_view text) {

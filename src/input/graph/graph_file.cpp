@@ -5,12 +5,14 @@
 
 #include "core/input_notes.hpp"
 #include "core/interruption.hpp"
+#include "input/json/data_json.hpp"
 #include "input/json/json.hpp"
 #include "input/table/column_roles.hpp"
 #include "input/table/commented_rows.hpp"
 #include "input/table/json_shapes.hpp"
 #include "input/table/json_table.hpp"
 #include "input/table/quantity_cells.hpp"
+#include "input/table/stated_columns.hpp"
 #include "input/table/table_reader.hpp"
 #include "input/table/table_units.hpp"
 
@@ -165,7 +167,7 @@ std::optional<std::string> name_of_keyed_links(const Value& document) {
 std::optional<Value> single_document(const std::string& text, const std::string& path) {
   const std::size_t end = text.find_first_of("\r\n"), next = text.find_first_not_of("\r\n", end);
   if (next != std::string::npos && text[end - 1] == '}' && text[next] == '{') return std::nullopt;
-  return parse_json(text, path);
+  return parse_data_json(text, path);
 }
 
 void copy_json_item(const Value& value, GraphItem& item, GraphFile& graph) {
@@ -258,12 +260,26 @@ void read_node_link(const Value& document, GraphFile& graph) {
 namespace {
 
 // An object that is no node-link JSON is read as a table, if it has links in a list or under keys.
+// In a document, the attributes of the links take the place of columns.
+void rename_attributes(const TableFormat& format, GraphFile& graph) {
+  if (!format.columns) return;
+  std::set<std::string> distinct;
+  for (const GraphItem& link : graph.links)
+    for (const auto& [name, text] : link.attributes) distinct.insert(name);
+  const std::vector<std::string> names(distinct.begin(), distinct.end());
+  const std::vector<std::string> renamed = with_stated_roles(graph.path, names, *format.columns);
+  for (GraphItem& link : graph.links)
+    for (auto& [name, text] : link.attributes)
+      name = renamed[static_cast<std::size_t>(std::ranges::lower_bound(names, name) - names.begin())];
+}
+
 void read_json_object(const std::string& text, TableFormat format, GraphFile& graph) {
   if (const std::optional<Value> document = single_document(text, graph.path)) {
     format.list = key_of_plain_links(*document);
     if (!format.list) format.list = name_of_keyed_links(*document);
     if (!format.list && (is_node_link(*document) || !has_table_of_links(*document))) {
       read_node_link(*document, graph);
+      rename_attributes(format, graph);
       return;
     }
   }
@@ -280,19 +296,22 @@ GraphFile read_graph_file(const std::string& path, const TableFormat& format) {
   const std::string head = document_head(*file.bytes);
   if (head.starts_with('<')) {
     read_graphml(document_text(*file.bytes), graph);
+    rename_attributes(format, graph);
   } else if (head.starts_with('{') && !format.list) {
     read_json_object(document_text(*file.bytes), format, graph);
   } else if (begins_like_gml(head)) {
     read_gml(document_text(*file.bytes), graph);
+    rename_attributes(format, graph);
   } else if (begins_with_dictionary_edge(head)) {
     read_dictionary_edges(document_text(*file.bytes), graph);
+    rename_attributes(format, graph);
   } else {
     read_edge_list(format, graph);
   }
   return graph;
 }
 
-bool looks_like_edge_list(const TableReader& table) {
+bool looks_like_edge_list(const TableReader& table, TableFormat format) {
   const std::vector<std::string>& header = table.header();
   if (header.size() < 2 || table.sample().empty()) return false;
   if (const auto ends = end_columns(header)) return lists_links_between(table, *ends);
@@ -301,9 +320,10 @@ bool looks_like_edge_list(const TableReader& table) {
            has_common_ends(table, {0, 1});
   // A first link such as "0 1 2" or "#0 1 2" is taken for a header.
   const std::size_t first_end = header[0].starts_with('#') ? 1 : 0;
+  format.header_line = 0;
+  format.columns.reset();
   if (header.size() <= 3 && (header[0] == "column_1" || table.parse(first_end, header[first_end])) &&
-      has_numbered_ends(
-          TableReader{table.path(), {.text = {.format = {.header_line = 0}, .extent = TextRequest::Extent::head}}}))
+      has_numbered_ends(TableReader{table.path(), {.text = {.format = format, .extent = TextRequest::Extent::head}}}))
     return true;
   const bool has_names = !table.parse(0, table.sample().front()[0]);
   return header.size() <= 3 && has_names && (header[0] == "column_1" || has_link_as_header(table)) &&
@@ -321,7 +341,7 @@ bool is_graph_document(const std::string& path, const TableFormat& format) {
   if (head.starts_with('{') && !format.list) {
     const std::string text = document_text(*open_text_file(path, {.format = format}).bytes);
     return text.find(R"("nodes")") != std::string::npos && text.find(R"("source")") != std::string::npos &&
-           is_node_link(parse_json(text, path));
+           is_node_link(parse_data_json(text, path));
   }
   const bool is_simgrid = head.starts_with('<') && head.find("<platform") != std::string::npos;
   return is_simgrid || begins_like_graph_markup(*file.bytes) || begins_with_dictionary_edge(head);
@@ -331,7 +351,7 @@ std::optional<std::string> links_among_lists(const std::string& path, const Tabl
   const TextFile file = open_text_file(path, {.format = format, .extent = TextRequest::Extent::head});
   if (!document_head(*file.bytes).starts_with('{')) return std::nullopt;
   try {
-    const Value document = parse_json(document_text(*open_text_file(path, {.format = format}).bytes), path);
+    const Value document = parse_data_json(document_text(*open_text_file(path, {.format = format}).bytes), path);
     if (std::ranges::count_if(document.object(), is_list_of_objects, &Entry::value) >= 2)
       if (auto key = key_of_plain_links(document)) return key;
     const auto is_table = [](const Value& part) { return is_list_of_objects(part) || has_keyed_rows(part); };

@@ -51,7 +51,7 @@ struct GraphFile {
 /// Whether a regular file has a graph in another form than a table.
 [[nodiscard]] bool is_graph_document(const std::string& path, const TableFormat& format);
 /// Whether each row of a table is a pair of nodes, and no example to learn from.
-[[nodiscard]] bool looks_like_edge_list(const TableReader& table);
+[[nodiscard]] bool looks_like_edge_list(const TableReader& table, TableFormat format);
 /// The format, which also says that a table of pairs has no header if its first line is a pair.
 [[nodiscard]] TableFormat format_of_pairs(const std::string& path, TableFormat format);
 /// The key "links" or "edges" of a JSON object that has further tables of objects, but is no node-link JSON.

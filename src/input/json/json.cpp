@@ -12,7 +12,7 @@
 #include "input/json/own_json.hpp"
 #include "input/json/pointer_token.hpp"
 #include "input/json/quoted.hpp"
-#include "input/text/file_kinds.hpp"
+#include "input/text/encoding.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -50,7 +50,8 @@ class Source {
       ++line_;
     } else if (passed != ' ' && passed != '\t' && passed != '\r') {
       token_line_ = line_;
-      if (passed == '\0') fail("not JSON: a byte of value 0");  // the lexer would take it for the end of the text
+      // The lexer would take a zero for the end of the text.
+      if (passed == '\0') fail("not JSON: a byte of value 0, as in UTF-16 without a byte order mark; save it as UTF-8");
       if (++token_bytes_ > most_token_bytes_)
         fail(fmt::format("a single name or value longer than {} bytes", most_token_bytes_));
     }
@@ -228,7 +229,7 @@ class FileBuffer final : public std::streambuf {
  private:
   int_type underflow() override {
     std::size_t count = bytes_->read(offset_, buffer_);
-    if (offset_ == 0 && bytes_->size() && !wide_encoding_of({buffer_.data(), count}).empty()) {
+    if (offset_ == 0 && bytes_->size() && encoding_of_mark({buffer_.data(), count})) {
       bytes_ = open_text_file(bytes_->path()).bytes;
       count = bytes_->read(0, buffer_);
     }

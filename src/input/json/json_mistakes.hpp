@@ -14,6 +14,7 @@ namespace stakemine::config {
   if (last.starts_with('/')) return "a comment, which only a file may have; remove it";
   if (last.starts_with('`')) return "a code fence (```); remove the lines with it";
   if (last.starts_with("\u00A0")) return "a no-break space, as web pages have them; replace it by an ordinary space";
+  if (last == "NaN" || last == "Inf") return "NaN or Infinity, as Python writes them; write a number or null";
   if (last == "Tru" || last == "Fal" || last == "Non") return "a word of Python; write true, false or null";
   return {};
 }

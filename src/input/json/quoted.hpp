@@ -6,8 +6,6 @@
 
 namespace stakemine::config {
 
-[[nodiscard]] bool is_utf8(std::string_view text);
-
 /// Formats the text as a JSON string with its quotes. Bytes that are not valid UTF-8 become U+FFFD.
 [[nodiscard]] std::string quoted(std::string_view text);
 

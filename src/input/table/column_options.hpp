@@ -34,8 +34,9 @@ struct ColumnOptions {
   std::optional<std::string> start_column{};  ///< if given, `column` has the ends of the tasks
   std::optional<std::string> order_by{};      ///< a column of dates or numbers; absent or empty: as the rows stand
   std::optional<std::vector<InputFile>> more_paths{};
-  std::optional<std::string> distinct{};      ///< a column; of the rows with the same text in it, the first is taken
-  std::optional<std::string> count_column{};  ///< says for how many nodes each row stands
+  std::optional<std::string> distinct{};  ///< a column; of the rows with the same text in it, the first is taken
+  std::optional<std::string> sum_by{};    ///< a column; the stakes of the rows with the same text in it are added up
+  std::optional<std::string> count_column{};      ///< says for how many nodes each row stands
   static const ObjectDescription& description();  ///< defined in the module `config`
 };
 

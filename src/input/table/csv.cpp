@@ -3,10 +3,11 @@
 
 #include "core/did_you_mean.hpp"
 #include "core/nearest_name.hpp"
-#include "input/json/quoted.hpp"
 #include "input/table/sheet.hpp"
 #include "input/text/byte_order_mark.hpp"
 #include "input/text/cell_text.hpp"
+#include "input/text/code_points.hpp"
+#include "input/text/encoding.hpp"
 
 #include <algorithm>
 #include <array>
@@ -86,12 +87,10 @@ void CsvReader::read_header() {
   if (peek() == kEndOfFile) throw UserError(fmt::format("{}: is empty; its first line must name the columns", source_));
   const std::string_view text{buffer_.data(), filled_};
   if (text.starts_with(kByteOrderMark)) cursor_ = kByteOrderMark.size();
-  if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF")) refuse_encoding("UTF-16");
   record_begin_ = cursor_;
   if (!read_record() || (row_.size() == 1 && row_[0].empty()))
     throw UserError(fmt::format("{}:1: there is no header; the first line must name the columns", source_));
   header_ = std::make_shared<const std::vector<std::string>>(row_.begin(), row_.end());
-  for (const std::string& name : *header_) expect_utf8(name);
   std::vector<std::string_view> names(header_->begin(), header_->end());
   std::ranges::sort(names);
   if (const auto twice = std::ranges::adjacent_find(names); twice != names.end())
@@ -144,17 +143,6 @@ bool CsvReader::parse(std::string_view text, double& number) const noexcept {
   return parse_number({with_point.data(), text.size()}, number);
 }
 
-void CsvReader::expect_utf8(std::string_view text) const {
-  if (!is_utf8(text)) refuse_encoding("WINDOWS-1252");
-}
-
-void CsvReader::refuse_encoding(std::string_view likely) const {
-  throw UserError(
-      fmt::format("{0}: its text is not UTF-8; convert it, for example with: iconv -f {1} -t UTF-8 \"{0}\" "
-                  "> utf8.csv",
-                  source_, likely));
-}
-
 UserError CsvReader::error(std::size_t column, std::string_view what) const {
   return UserError(
       fmt::format("{}:{}: column \"{}\": {}", source_, record_line_, shown_text((*header_)[column]), what));
@@ -200,10 +188,12 @@ bool CsvReader::read_record() {
     if (bounds_.back().end - bounds_.back().begin > CsvLimits::kFieldBytes)
       fail(line_, fmt::format("a field of more than {} bytes", CsvLimits::kFieldBytes));
   } while (read_separator());
-  is_at_record_end_ = true;
   // The views are made last because refill() moves the bytes.
   row_.clear();
   for (const auto [begin, end] : bounds_) row_.emplace_back(buffer_.data() + record_begin_ + begin, end - begin);
+  if (!is_ascii({buffer_.data() + record_begin_, cursor_ - record_begin_}))
+    for (const std::string_view field : row_) expect_utf8(source_, field, record_line_);
+  is_at_record_end_ = true;
   return true;
 }
 

@@ -6,7 +6,7 @@
 ///
 /// These mistakes are reported as UserError `file:line: …`: a record with more or fewer fields than the header, a quote
 /// inside an unquoted field, text after a closing quote, a quote that is never closed, a CR without LF, two columns
-/// with the same name, names that are not UTF-8, and anything beyond the limits below.
+/// with the same name, bytes that are not UTF-8, and anything beyond the limits below.
 ///
 /// Tables that users bring are read by table_reader.hpp, which builds on this reader.
 #pragma once
@@ -103,10 +103,6 @@ class CsvReader {
   /// Parses a text as a number in the format of this file, without other checks. \return false if it is none.
   [[nodiscard]] bool parse(std::string_view text, double& number) const noexcept;
 
-  /// Checks a text that a config or a result may contain, since these are UTF-8. \throws UserError that says how to
-  /// convert the file.
-  void expect_utf8(std::string_view text) const;
-
   /// Creates the error `file:line: column "x": what` for the current record.
   [[nodiscard]] UserError error(std::size_t column, std::string_view what) const;
 
@@ -132,7 +128,6 @@ class CsvReader {
   void read_header();
   [[nodiscard]] bool is_empty_line() const;
   [[noreturn]] void fail(std::uint64_t line, std::string_view what) const;
-  [[noreturn]] void refuse_encoding(std::string_view likely) const;
 
   std::string source_;
   CsvFormat format_;

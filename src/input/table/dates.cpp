@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <cmath>
 #include <optional>
 
@@ -99,7 +100,7 @@ class DateText {
   }
 
   bool take_time(double& time_s) {
-    if (!take("T") && take_any_of(", ").empty()) return false;
+    if (take_any_of("Tt_, ").empty()) return false;
     DatePart hour = take_number(), second{.value = 0, .digits = 1};
     if (!take(":")) return false;
     const DatePart minute = take_number();
@@ -109,6 +110,7 @@ class DateText {
       if (take(".") || take(",")) {
         const DatePart digits = take_number();
         fraction = digits.value / std::pow(10.0, digits.digits);
+        (void)take_any_of("0123456789");  // These are less than a nanosecond.
       }
     }
     if (hour.digits == 0 || minute.digits == 0 || second.digits == 0) return false;
@@ -120,7 +122,8 @@ class DateText {
       (void)take(" ");
       word = take_word();
     }
-    if (hour.value > 23 || minute.value > 59 || second.value > 59) return false;
+    const bool is_end_of_day = hour.value == 24 && minute.value == 0 && second.value == 0;
+    if ((hour.value > 23 && !is_end_of_day) || minute.value > 59 || second.value > 60) return false;
     const std::optional<int> offset = take_zone(word);
     time_s = 3600 * hour.value + 60 * (minute.value - offset.value_or(0)) + second.value + fraction;
     return offset.has_value();
@@ -145,21 +148,8 @@ class DateText {
   std::string_view rest_;
 };
 
-bool is_leap(int year) {
-  return year % 4 == 0 && (year % 100 != 0 || year % 400 == 0);
-}
-
-// The number of days from 1970-01-01 to a date of the Gregorian calendar.
-int days_to(int year, int month, int day) {
-  constexpr std::array kDaysBefore{0, 31, 59, 90, 120, 151, 181, 212, 243, 273, 304, 334};
-  constexpr int kDaysTo1970 = 719'162;  // from 0001-01-01
-  const int before = year - 1;
-  return 365 * before + before / 4 - before / 100 + before / 400 + kDaysBefore.at(static_cast<std::size_t>(month - 1)) +
-         (month > 2 && is_leap(year) ? 1 : 0) + day - 1 - kDaysTo1970;
-}
-
-// \return false if there is no such day.
-bool days_of(const WrittenDate& date, DateOrder order, double& days) {
+// Returns the days since 1970-01-01, or nothing if there is no such day.
+std::optional<double> day_of(const WrittenDate& date, DateOrder order) {
   const auto [first, middle, last] = date.parts;
   if (first.digits == 4) {
     order = DateOrder::year_first;
@@ -171,12 +161,10 @@ bool days_of(const WrittenDate& date, DateOrder order, double& days) {
   const int day = (order == DateOrder::year_first ? last : order == DateOrder::day_first ? first : middle).value;
   constexpr int kFirstShortYear = 69;  // as in POSIX
   const int year = year_part.value + (year_part.digits != 2 ? 0 : year_part.value < kFirstShortYear ? 2000 : 1900);
-  constexpr std::array kDays{31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31};
-  if (year < 1000 || year > 9999 || month < 1 || month > 12) return false;
-  if (day < 1 || day > kDays.at(static_cast<std::size_t>(month - 1)) || (month == 2 && day == 29 && !is_leap(year)))
-    return false;
-  days = days_to(year, month, day) + date.time_s / 86400.0;
-  return true;
+  if (year < 1000 || year > 9999 || month > 12 || day > 31) return std::nullopt;
+  const std::chrono::year_month_day civil = std::chrono::year{year} / month / day;
+  if (!civil.ok()) return std::nullopt;
+  return static_cast<double>(std::chrono::sys_days{civil}.time_since_epoch().count());
 }
 
 constexpr std::array kDateOrders{DateOrder::day_first, DateOrder::month_first, DateOrder::year_first};
@@ -185,7 +173,24 @@ constexpr std::array kDateOrders{DateOrder::day_first, DateOrder::month_first, D
 
 bool parse_date(std::string_view text, DateOrder order, double& days) {
   const std::optional<WrittenDate> date = DateText{text}.read();
-  return date && days_of(*date, order, days);
+  const std::optional<double> day = date ? day_of(*date, order) : std::nullopt;
+  if (day) days = *day + date->time_s / kSecondsOfDay;
+  return day.has_value();
+}
+
+std::optional<double> seconds_since_1970(std::string_view text, DateOrder order) {
+  const std::optional<WrittenDate> date = DateText{text}.read();
+  const std::optional<double> day = date ? day_of(*date, order) : std::nullopt;
+  if (!day) return std::nullopt;
+  return *day * kSecondsOfDay + date->time_s;
+}
+
+bool is_date(std::string_view text) {
+  return DateEvidence{}.add(text);
+}
+
+bool is_zero_date(std::string_view text) {
+  return text.starts_with("0000-00-00") || text.starts_with("0001-01-01");
 }
 
 bool DateEvidence::add(std::string_view text) {
@@ -193,11 +198,11 @@ bool DateEvidence::add(std::string_view text) {
   if (!date) return false;
   std::optional<double> before;
   for (const DateOrder order : kDateOrders) {
-    double days = 0;
-    if (!days_of(*date, order, days)) continue;
+    const std::optional<double> day = day_of(*date, order);
+    if (!day) continue;
     ++counts_[static_cast<std::size_t>(order)];
-    if (before && *before != days && with_two_readings_.empty()) with_two_readings_ = text;
-    before = days;
+    if (before && before != day && with_two_readings_.empty()) with_two_readings_ = text;
+    before = day;
   }
   if (before && date->parts[0].digits != 4 && date->parts[2].digits != 4 && with_short_year_.empty())
     with_short_year_ = text;

@@ -4,10 +4,13 @@
 
 #include <array>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
 namespace stakemine::config {
+
+inline constexpr double kSecondsOfDay = 86400;
 
 enum class DateOrder { year_first, day_first, month_first };
 
@@ -16,6 +19,12 @@ enum class DateOrder { year_first, day_first, month_first };
 /// 1969 to 2068. \param[out] days since 1970-01-01; the time is a fraction, in UTC if it has a zone. \return false if
 /// the text is no date in this order, with a year from 1000 to 9999.
 [[nodiscard]] bool parse_date(std::string_view text, DateOrder order, double& days);
+/// Works like parse_date(), but counts in seconds.
+[[nodiscard]] std::optional<double> seconds_since_1970(std::string_view text, DateOrder order);
+/// Returns whether the text is a date in some order.
+[[nodiscard]] bool is_date(std::string_view text);
+/// Recognises the dates that databases, Go and .NET write for a time that is not set.
+[[nodiscard]] bool is_zero_date(std::string_view text);
 
 /// The evidence in some texts about the order of their dates.
 class DateEvidence {

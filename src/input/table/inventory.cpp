@@ -14,6 +14,7 @@
 #include <map>
 #include <string_view>
 #include <unordered_map>
+#include <unordered_set>
 #include <utility>
 
 #include <fmt/core.h>
@@ -21,20 +22,15 @@
 namespace stakemine::config {
 namespace {
 
-// Slurm writes "(null)" for a machine without GPUs. A word in a column of cores is a gap, but one under GPUs is a
-// model.
-bool says_no_processors(const std::string& cell, ColumnRole role) {
-  if (role == ColumnRole::cores) return cell.find_first_of("0123456789") == std::string::npos;
-  return is_gap(cell) || std::ranges::count(listed_keys("none null no"), name_key(cell)) > 0;
+// Slurm writes "(null)" for a machine without GPUs.
+bool says_none(const std::string& cell) {
+  return cell == "-" || std::ranges::count(listed_keys("none null no"), name_key(cell)) > 0;
 }
 
-// Returns nothing if the count may be of something else: "2x Xeon" counts sockets and no cores, and "2x16" may be two
-// GPUs with 16 GB.
-std::optional<double> processors_in_cell(const std::string& cell, ColumnRole role) {
-  using enum ProcessorCount::Form;
-  const std::optional<ProcessorCount> read = read_processor_count(cell);
-  if (!read || read->count < 0 || read->form == (role == ColumnRole::cores ? model : product)) return std::nullopt;
-  return read->count;
+// A word in a column of cores is a gap, but one under GPUs is a model.
+bool says_no_processors(const std::string& cell, ColumnRole role) {
+  if (role == ColumnRole::cores) return cell.find_first_of("0123456789") == std::string::npos;
+  return is_gap(cell) || says_none(cell);
 }
 
 std::string first_filled_cell(const TableReader& table, std::size_t column) {
@@ -63,6 +59,14 @@ bool mentions_bandwidth(std::string_view cell) {
     if (std::ranges::count(listed_keys("gbe gige gigabit megabit"), name_key(unit)) > 0) return true;
   }
   return false;
+}
+
+// A hash needs less memory than the texts of a row.
+std::uint64_t hash_of_cells(const TableReader& table, const std::set<std::size_t>& left_out) {
+  std::string cells;
+  for (std::size_t column = 0; column < table.header().size(); ++column)
+    if (!left_out.contains(column)) cells.append(table.text(column)).push_back('\n');
+  return hash_text(cells);
 }
 
 class LeftOutColumns {
@@ -153,6 +157,7 @@ SampledProcessors::SampledProcessors(const TableReader& table, std::size_t colum
       ++counted;
     } else if (count || says_no_processors(row[column], role)) {
       ++empty;
+      if (!count && !says_none(row[column])) ++gaps;
     } else if (!first_unread) {
       first_unread = row[column];
     }
@@ -191,27 +196,35 @@ bool repeats_only_partitions(const TableReader& table, std::size_t names) {
   return true;
 }
 
-bool repeats_machines(const WholeTable& table, std::size_t names, const std::set<std::size_t>& columns) {
+bool repeats_names(const WholeTable& table, std::size_t names, const std::set<std::size_t>& may_differ) {
   TableReader all = table.open();
-  std::unordered_map<std::uint64_t, std::uint64_t> cells_by_name;  // Hashes need less memory than the texts.
+  std::unordered_map<std::uint64_t, std::uint64_t> cells_by_name;
   bool has_repeats = false;
   while (all.next()) {
     if (all.text(names).empty()) continue;
-    std::string cells;
-    for (const std::size_t column : columns) cells.append(all.text(column)).push_back('\n');
-    const auto [first, is_new] = cells_by_name.try_emplace(hash_text(all.text(names)), hash_text(cells));
-    if (first->second != hash_text(cells)) return false;
+    const std::uint64_t cells = hash_of_cells(all, may_differ);
+    const auto [first, is_new] = cells_by_name.try_emplace(hash_text(all.text(names)), cells);
+    if (first->second != cells) return false;
     has_repeats = has_repeats || !is_new;
   }
   return has_repeats;
 }
 
+// Equal rows are no repeats, because a list may have a row for each of several equal GPUs.
+bool repeats_machines(const WholeTable& table, std::size_t names, const std::set<std::size_t>& occasions) {
+  if (occasions.empty() || !repeats_names(table, names, occasions)) return false;
+  std::unordered_set<std::uint64_t> rows;
+  for (TableReader all = table.open(); all.next();)
+    if (!all.text(names).empty() && !rows.insert(hash_of_cells(all, {})).second) return false;
+  return true;
+}
+
 MachineCounts::MachineCounts(const WholeTable& table, std::size_t column) {
   TableReader all = table.open();
-  while (!first_unread && all.next()) {
+  while (!(first_unread && first_other_than_one) && all.next()) {
     if (all.is_named_total()) continue;
     const std::optional<double> count = count_in_cell(all, column);
-    if (!count) first_unread = all.text(column);
+    if (!count && !first_unread) first_unread = all.text(column);
     if (count && *count != 1 && !first_other_than_one) first_other_than_one = all.text(column);
   }
 }

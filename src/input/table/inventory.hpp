@@ -29,6 +29,7 @@ struct SampledProcessors {
 
   std::size_t counted = 0;                  ///< cells with a number above 0
   std::size_t empty = 0;                    ///< cells with 0, or without a value
+  std::size_t gaps = 0;                     ///< those of the empty cells that do not say 0 or "none"
   std::optional<std::string> first_unread;  ///< of all other cells
 };
 
@@ -41,8 +42,11 @@ struct SampledProcessors {
 /// Returns whether the sampled rows with the same name differ in nothing but their partition.
 [[nodiscard]] bool repeats_only_partitions(const TableReader& table, std::size_t names);
 
-/// Returns whether some name has several rows, and all rows of a name agree in the columns.
-[[nodiscard]] bool repeats_machines(const WholeTable& table, std::size_t names, const std::set<std::size_t>& columns);
+/// Returns whether some name has several rows, and any two rows of a name differ in one of the `occasions`, and in no
+/// other column. \param occasions the columns of partitions and of times.
+[[nodiscard]] bool repeats_machines(const WholeTable& table, std::size_t names, const std::set<std::size_t>& occasions);
+/// Returns whether some name has several rows, and all rows of a name agree outside the columns that `may_differ`.
+[[nodiscard]] bool repeats_names(const WholeTable& table, std::size_t names, const std::set<std::size_t>& may_differ);
 
 /// Summarises a whole column that may say for how many machines each row stands.
 struct MachineCounts {

@@ -5,12 +5,14 @@
 
 #include "core/input_notes.hpp"
 #include "core/nearest_name.hpp"
+#include "input/json/data_json.hpp"
 #include "input/json/json.hpp"
 #include "input/table/genesis_file.hpp"
 #include "input/table/json_columns.hpp"
 #include "input/table/json_shapes.hpp"
 #include "input/table/quantity_cells.hpp"
 #include "input/text/cell_text.hpp"
+#include "input/text/encoding.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -230,7 +232,7 @@ class JsonTables {
  public:
   explicit JsonTables(const ByteSource& bytes)
       : path_(bytes.path()),
-        document_(parse_json(list_of_json_lines(without_leading_comments(document_text(bytes))), path_)) {
+        document_(parse_data_json(list_of_json_lines(without_leading_comments(document_text(bytes))), path_)) {
     JsonRows{path_}.find_parts(document_, "", has_rows, parts_);
     if (is_list_of_amounts(document_)) parts_.clear();  // A column needs a name.
     lists_ = parts_with(is_list_of_objects);
@@ -384,10 +386,8 @@ std::string document_text(const ByteSource& bytes) {
     count = bytes.read(size, std::span{text}.subspan(size));
     text.resize(size + count);
   }
-  std::string clean = clean_text(text);
-  if (clean != trimmed(text))
-    note_input(bytes.path(), R"(its text is read as Windows-1252; "encoding" in "format" sets another)");
-  return clean;
+  expect_utf8(bytes.path(), text);
+  return std::string{trimmed(text)};
 }
 
 std::string document_head(const ByteSource& bytes) {

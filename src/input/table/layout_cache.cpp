@@ -2,6 +2,7 @@
 #include "input/table/layout_cache.hpp"
 
 #include "core/input_transcript.hpp"
+#include "input/json/json.hpp"
 
 #include <algorithm>
 #include <deque>
@@ -20,9 +21,10 @@ struct KnownLayout {
   InputTranscript notes{};
 
   [[nodiscard]] auto key() const {
-    const auto& [separator, decimal_comma, encoding, header_line, sheet, list, comments] = request.text.format;
-    return std::tie(path, request.text.column, request.usual_separator, request.usual_decimal_comma, separator,
-                    decimal_comma, encoding, header_line, sheet, list, comments, head);
+    const auto& [separator, decimal_comma, encoding, header_line, sheet, list, comments, columns] = request.text.format;
+    return std::pair{std::tie(path, request.text.column, request.usual_separator, request.usual_decimal_comma,
+                              separator, decimal_comma, encoding, header_line, sheet, list, comments, head),
+                     columns ? to_json(*columns) : ""};
   }
 };
 

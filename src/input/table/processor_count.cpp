@@ -57,9 +57,7 @@ std::vector<std::string_view> factors_of(std::string_view text) {
   return factors;
 }
 
-}  // namespace
-
-std::optional<ProcessorCount> read_processor_count(std::string_view text) {
+std::optional<ProcessorCount> count_of_one_kind(std::string_view text) {
   using enum ProcessorCount::Form;
   if (const auto count = number_of_processors(text)) return ProcessorCount{*count, number};
   if (const auto count = gpus_of_slurm(text)) return ProcessorCount{*count, model};
@@ -69,6 +67,34 @@ std::optional<ProcessorCount> read_processor_count(std::string_view text) {
   if (const auto each = number_of_processors(factors[1]); first && each) return ProcessorCount{*first * *each, product};
   const std::optional<double> count = first ? first : count_in_digits(factors[1]);
   return count ? std::optional{ProcessorCount{*count, model}} : std::nullopt;
+}
+
+// Reads a text such as "2x A100 + 6x V100" or "gpu:a100:2,gpu:v100:6".
+std::optional<double> sum_of_models(std::string_view text) {
+  double sum = 0;
+  while (!text.empty()) {
+    const std::string_view part = text.substr(0, text.find_first_of("+,;"));
+    const std::optional<ProcessorCount> chips = count_of_one_kind(trimmed(part));
+    if (!chips || chips->form != ProcessorCount::Form::model) return std::nullopt;
+    sum += chips->count;
+    text.remove_prefix(std::min(part.size() + 1, text.size()));
+  }
+  return sum;
+}
+
+}  // namespace
+
+std::optional<ProcessorCount> read_processor_count(std::string_view text) {
+  const std::optional<double> sum = sum_of_models(text);
+  if (sum > 0.0) return ProcessorCount{*sum, ProcessorCount::Form::model};
+  return count_of_one_kind(text);
+}
+
+std::optional<double> processors_in_cell(std::string_view cell, ColumnRole role) {
+  using enum ProcessorCount::Form;
+  const std::optional<ProcessorCount> read = read_processor_count(cell);
+  if (!read || read->count < 0 || read->form == (role == ColumnRole::cores ? model : product)) return std::nullopt;
+  return read->count;
 }
 
 }  // namespace stakemine::config

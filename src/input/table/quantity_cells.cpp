@@ -10,7 +10,6 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <chrono>
 #include <cmath>
 #include <utility>
 
@@ -67,33 +66,6 @@ std::string unit_of_column(const TableReader& table, std::size_t column, Dimensi
     return name_key(other) == key.substr(0, key.size() - 3) + "max";
   };
   return key.ends_with("min") && std::ranges::any_of(table.header(), is_maximum) ? "" : unit_in_name(name, dimension);
-}
-
-// Converts a date such as "2024-03-31T14:05:00Z" to seconds since 1970. It may also have a space, a fraction or a zone.
-std::optional<double> seconds_of_full_date(std::string_view text) {
-  const auto number = [&](std::size_t begin, std::size_t digits) {
-    double value = -1;
-    return begin + digits <= text.size() && parse_number(text.substr(begin, digits), value) && value >= 0 && value < 1e4
-               ? value
-               : -1;
-  };
-  constexpr std::size_t kSecondsAt = 17;
-  if (text.size() < kSecondsAt + 2 || text[4] != '-' || text[7] != '-' || text[13] != ':' || text[16] != ':') return {};
-  const std::size_t zone = std::min(text.find_first_not_of("0123456789.", kSecondsAt), text.size());
-  const double year = number(0, 4), month = number(5, 2), day = number(8, 2);
-  const double hour = number(11, 2), minute = number(14, 2), second = number(kSecondsAt, zone - kSecondsAt);
-  if (std::min({year, month, day, hour, minute, second}) < 0 || month > 12 || day > 31) return {};
-  double ahead_s = 0;
-  if (const std::string_view rest = trimmed(text.substr(zone)); !rest.empty() && rest != "Z" && rest != "UTC") {
-    const double hours = number(zone + 1, 2), minutes = rest.size() > 3 ? number(text.size() - 2, 2) : 0;
-    if ((text[zone] != '+' && text[zone] != '-') || hours < 0 || minutes < 0) return {};
-    ahead_s = (text[zone] == '+' ? 60 : -60) * (60 * hours + minutes);
-  }
-  // Sums of months and days are defined for any number, also for the 0 that some databases write.
-  const auto first =
-      std::chrono::year{static_cast<int>(year)} / 1 / 1 + std::chrono::months{static_cast<int>(month) - 1};
-  const double days = static_cast<double>(std::chrono::sys_days{first}.time_since_epoch().count()) + day - 1;
-  return ((days * 24 + hour) * 60 + minute) * 60 + second - ahead_s;
 }
 
 }  // namespace
@@ -158,21 +130,6 @@ std::optional<double> measured_number(std::string_view text) {
   const WrittenNumber number = read_written_number(text);
   if (!number.unit.empty() && !is_measurement(text)) return std::nullopt;
   return number.with_point ? number.with_point : number.with_comma;
-}
-
-std::optional<double> seconds_of_date(std::string_view text) {
-  constexpr std::size_t kDayEnds = 10, kMinuteEnds = 16;
-  if (text.size() < kDayEnds || text[4] != '-') return {};
-  std::string full{text};
-  if (full.size() == kDayEnds) full += "T00:00";
-  if (full.size() == kMinuteEnds || (full.size() > kMinuteEnds && full[kMinuteEnds] != ':'))
-    full.insert(kMinuteEnds, ":00");
-  return seconds_of_full_date(full);
-}
-
-std::optional<double> sampled_time(const std::string& text) {
-  const std::optional<double> date_s = seconds_of_date(text);
-  return date_s ? date_s : measured_number(text);
 }
 
 std::optional<double> stand_in_of(const Value& missing, const CellRule& cell) {
@@ -240,6 +197,8 @@ QuantityCells::QuantityCells(const TableReader& table, std::size_t column, Dimen
       unit_(unit ? *unit : unit_of_column(table, column, dimension)),
       must_tell_unit_(!unit && !unit_.empty() && in_base_unit(1, unit_, dimension) != 1.0),
       counts_processors_(dimension == Dimension::speed && unit && !unit->empty()) {
+  for (const ColumnRole role : {ColumnRole::cores, ColumnRole::gpus})
+    if (counts_processors_ && column_for(std::span{table.header()}.subspan(column, 1), role)) processors_ = role;
   if (!unit_.empty()) check_unit(table.path(), unit_, dimension);
   const std::optional<std::size_t> units = column_of_units(table, column, dimension);
   if (!unit && unit_.empty()) units_ = units;
@@ -305,18 +264,10 @@ std::optional<double> QuantityCells::value() {
   return seconds;
 }
 
-double QuantityCells::instant() {
-  const std::string_view text = table_.text(column_);
-  if (const std::optional<double> date_s = seconds_of_date(text)) return *date_s;
-  if (const std::optional<double> number = value()) return *number;
-  throw table_.error(
-      column_,
-      fmt::format(R"("{}" is not legal; expected a number, or a date such as 2024-03-31 14:05:00)", shown_text(text)));
-}
-
 bool QuantityCells::is_missing(const Range& legal) {
   const std::string_view text = table_.text(column_);
   if (is_gap(text) || std::ranges::none_of(text, [](char byte) { return byte >= '0' && byte <= '9'; })) return true;
+  if (processors_ && !is_measurement(text) && !processors_in_cell(text, *processors_)) return true;
   const std::optional<double> number = value();
   return number && *number <= 0 && !legal.contains(*number);
 }

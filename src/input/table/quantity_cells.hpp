@@ -5,6 +5,7 @@
 #include "stakemine/input/units.hpp"
 
 #include "input/table/column_options.hpp"
+#include "input/table/column_roles.hpp"
 #include "input/table/table_reader.hpp"
 
 #include <cstddef>
@@ -29,10 +30,6 @@ namespace stakemine::config {
 [[nodiscard]] bool is_measurement(std::string_view text);
 /// Returns the number in a text that is a bare number or a measurement. The unit is dropped.
 [[nodiscard]] std::optional<double> measured_number(std::string_view text);
-/// Returns seconds since 1970 for a date of ISO 8601, which may lack its seconds, its time of day or its zone.
-[[nodiscard]] std::optional<double> seconds_of_date(std::string_view text);
-/// Returns seconds_of_date() for a date, and measured_number() for any other text.
-[[nodiscard]] std::optional<double> sampled_time(const std::string& text);
 
 inline constexpr std::string_view kMissingText =
     R"(What stands in for an empty cell or a failed measurement: a value, or "median". Default: they are refused.)";
@@ -81,11 +78,10 @@ class QuantityCells {
   [[nodiscard]] std::optional<std::size_t> unit_column() const { return units_; }
 
   /// Returns whether the cell is a gap, or says that a measurement failed: by a word, or by an illegal number ≤ 0.
+  /// In a column of cores or GPUs, each cell that is no count is missing.
   [[nodiscard]] bool is_missing(const Range& legal);
   /// Returns the cell of the current row in the base unit, or nothing if it is no such quantity.
   [[nodiscard]] std::optional<double> value();
-  /// Returns the cell as a point in time, in seconds. \throws UserError unless it is a date or has a value().
-  [[nodiscard]] double instant();
   /// Returns whether the last value was a number for which nothing states a unit.
   [[nodiscard]] bool lacks_unit() const { return is_bare_ && unit_.empty(); }
 
@@ -108,6 +104,7 @@ class QuantityCells {
   std::optional<std::size_t> units_;  // the column of units, unless unit_ replaces it
   bool is_bare_ = false, must_tell_unit_ = false, has_told_clock_ = false;
   bool counts_processors_ = false, has_told_processors_ = false;
+  std::optional<ColumnRole> processors_;  // what is counted, if the name of the column says it
 };
 
 }  // namespace stakemine::config

@@ -2,6 +2,7 @@
 #include "input/table/quantity_column.hpp"
 
 #include "core/input_notes.hpp"
+#include "input/table/column_dates.hpp"
 #include "input/table/quantity_cells.hpp"
 #include "input/table/split_time.hpp"
 #include "input/table/table_reader.hpp"
@@ -13,6 +14,7 @@
 #include <algorithm>
 #include <cmath>
 #include <numeric>
+#include <unordered_map>
 
 #include <fmt/format.h>
 
@@ -30,13 +32,15 @@ bool is_numbered_name(std::string_view name) {
 class TaskPeriods {
  public:
   TaskPeriods(const TableReader& table, std::size_t start, std::size_t end, const ColumnOptions& options)
-      : table_(table),
-        starts_(table, start, Dimension::duration, options.unit),
-        split_(SplitPeriod::open(table, start, end, options.format.value_or(TableFormat{}))) {}
+      : table_(table), starts_(table, start, Dimension::duration, options.unit), dates_(table, start, end) {
+    const TableFormat format = options.format.value_or(TableFormat{});
+    split_ = SplitPeriod::open(table, start, end, format);
+    if (!split_) dates_.settle(format);
+  }
 
   // Returns the time between the start and the end in the current row.
   [[nodiscard]] double length_s(QuantityCells& ends) {
-    if (!split_) return ends.instant() - starts_.instant();
+    if (!split_) return dates_.read(ends) - dates_.read(starts_);
     const double start_s = split_->start.read(table_);
     return split_->read_end(table_, start_s) - start_s;
   }
@@ -44,6 +48,7 @@ class TaskPeriods {
  private:
   const TableReader& table_;
   QuantityCells starts_;
+  ColumnDates dates_;
   std::optional<SplitPeriod> split_;
 };
 
@@ -61,17 +66,20 @@ class QuantityReader {
         is_round_trip_(options.round_trip.value_or(field == "latency" && is_name_of_round_trip(name_))) {
     if (options.start_column) periods_.emplace(table, table.column_index(*options.start_column), column, options);
     if (field == "latency") unanswered_.emplace(table, column);
+    if (field == "stake" && options.sum_by && !options.count_column) stakers_ = table.column_index(*options.sum_by);
   }
 
   std::vector<double> read(const std::function<bool()>& is_left_out) {
     check_round_trip();
-    for (RowFilter rows{table_, RowChoice::of(options_)}; rows.next();)
+    RowChoice choice = RowChoice::of(options_);
+    if (stakers_) choice.sum_by.reset();  // The sums need all rows.
+    for (RowFilter rows{table_, choice}; rows.next();)
       if (!is_left_out()) read_row(rows.copies());
     if (unanswered_) unanswered_->warn(R"(add "missing" beside "column", or leave them out with "where")");
     if (options_.missing) fill_gaps();
     if (!options_.count_column) check_last_row();
     if (lacks_unit_) check_unit_of_bare_numbers();
-    return std::move(values_);
+    return stakers_ ? sums_of_stakers() : std::move(values_);
   }
 
  private:
@@ -99,6 +107,7 @@ class QuantityReader {
       return;
     }
     values_.insert(values_.end(), copies, value());
+    if (stakers_) staker_of_value_.emplace_back(table_.text(*stakers_));
     last_line_ = table_.line();
     if (is_total) total_line_ = last_line_;
     last_name_.clear();
@@ -131,6 +140,22 @@ class QuantityReader {
                                               R"(have 18 decimals, add "divide_by": 1e18 beside "column")",
                                               value));
     return is_round_trip_ ? value / 2 : value;
+  }
+
+  // Stakers stand in the order of their first rows. Each row without a name is a staker of its own.
+  [[nodiscard]] std::vector<double> sums_of_stakers() const {
+    std::vector<double> sums;
+    std::unordered_map<std::string_view, std::size_t> places;
+    for (std::size_t row = 0; row < values_.size(); ++row) {
+      const std::string& staker = staker_of_value_[row];
+      const auto [place, is_new] = places.try_emplace(staker, sums.size());
+      if (is_new || staker.empty()) {
+        sums.push_back(values_[row]);
+      } else {
+        sums[place->second] += values_[row];
+      }
+    }
+    return sums;
   }
 
   // Stakes such as 1, 2, 4 and 7 may add up by chance, so only a row that is also named like a total is left out.
@@ -209,6 +234,8 @@ class QuantityReader {
   std::optional<UnansweredPings> unanswered_;
   LineList gaps_, bare_, stated_;  // The last two have numbers without and with a unit.
   std::vector<double> values_;
+  std::optional<std::size_t> stakers_;  // the column by which the values are added up
+  std::vector<std::string> staker_of_value_;
   std::string last_name_;  // the first text before the last value
   // These are the lines of the last value, of that value if its row is named like a total, and of an empty line after
   // it. Each is 0 if there is no such line.
@@ -229,6 +256,7 @@ std::shared_ptr<const std::vector<double>> read_quantity_column(const ColumnOpti
                                                                 std::string_view field) {
   if (field == "shard_time" && options.count_column)
     throw UserError(R"("count_column" is only for nodes; remove it, and give each task a row)");
+  if (field == "shard_time" && options.sum_by) throw UserError(R"("sum_by" is only for nodes; remove it)");
   if (field == "shard_time") return std::make_shared<const std::vector<double>>(read_task_times(options));
   if (options.start_column || options.order_by || options.more_paths)
     throw UserError(R"("start_column", "order_by" and "more_paths" are only for "shard_time"; remove them)");

@@ -21,7 +21,10 @@ std::optional<double> count_in_cell(const TableReader& table, std::size_t column
 }
 
 RowFilter::RowFilter(TableReader& table, const RowChoice& choice) : table_(table) {
-  if (choice.distinct) distinct_ = table.column_index(*choice.distinct);
+  if (choice.sum_by && choice.count_column)
+    throw UserError(R"("sum_by" joins rows, and "count_column" multiplies them; remove one)");
+  if (choice.distinct) distinct_ = Repeats{table.column_index(*choice.distinct)};
+  if (choice.sum_by) summed_ = Repeats{table.column_index(*choice.sum_by)};
   if (choice.count_column) counts_ = table.column_index(*choice.count_column);
   const std::optional<Value>& where = choice.where;
   if (!where) return;
@@ -50,10 +53,10 @@ bool RowFilter::passes_where() {
 }
 
 // A row without a text never counts as repeated, because such rows need not be the same node.
-bool RowFilter::is_repeated() {
-  if (!distinct_ || table_.text(*distinct_).empty()) return false;
-  const bool is_new = seen_.emplace(table_.text(*distinct_)).second;
-  if (!is_new) ++repeated_;
+bool RowFilter::Repeats::has_row(const TableReader& table) {
+  if (table.text(column).empty()) return false;
+  const bool is_new = seen.emplace(table.text(column)).second;
+  if (!is_new) ++count;
   return !is_new;
 }
 
@@ -63,7 +66,11 @@ std::uint64_t RowFilter::read_count() {
     note_input(table_.path(), fmt::format("line {} holds the total of the other rows, and is left out", table_.line()));
     return 0;
   }
-  const std::optional<double> count = count_in_cell(table_, *counts_);
+  std::optional<double> count = count_in_cell(table_, *counts_);
+  if (is_gap(table_.text(*counts_))) {
+    uncounted_.add(table_.line());
+    count = 1;
+  }
   if (!count)
     throw table_.error(*counts_, fmt::format(R"("{}" is not legal; expected the number of nodes, a whole number ≥ 0)",
                                              shown_text(table_.text(*counts_))));
@@ -80,7 +87,8 @@ bool RowFilter::next() {
     ++rows_;
     if (!passes_where()) continue;
     ++taken_;
-    if (is_repeated()) continue;
+    if (distinct_ && distinct_->has_row(table_)) continue;
+    if (summed_ && summed_->has_row(table_)) continue;
     copies_ = read_count();
     if (copies_ == 0) continue;
     comments_.check_row(table_);
@@ -94,9 +102,12 @@ bool RowFilter::next() {
 void RowFilter::report() const {
   if (taken_ < rows_) report_where();
   const auto name_of = [&](std::size_t column) { return shown_text(table_.header()[column]); };
-  if (distinct_ && repeated_ > 0)
+  if (distinct_ && distinct_->count > 0)
     note_input(table_.path(), fmt::format(R"("distinct" takes {} of {} rows; the others repeat an earlier "{}")",
-                                          taken_ - repeated_, taken_, name_of(*distinct_)));
+                                          taken_ - distinct_->count, taken_, name_of(distinct_->column)));
+  if (uncounted_.size() > 0)
+    warn_of_input(table_.path(), fmt::format(R"(column "{}" has no value in {}; such a row stands for one node)",
+                                             name_of(*counts_), uncounted_.text()));
   if (counts_ && nodes_ == 0)
     throw UserError(fmt::format(R"({}: the counts in "{}" add up to 0; expected at least one node)", table_.path(),
                                 name_of(*counts_)));

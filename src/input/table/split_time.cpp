@@ -2,11 +2,11 @@
 #include "input/table/split_time.hpp"
 
 #include "core/input_notes.hpp"
+#include "input/table/column_dates.hpp"
 #include "input/table/column_roles.hpp"
 #include "input/table/quantity_cells.hpp"
 
 #include <algorithm>
-#include <cmath>
 #include <string_view>
 
 #include <fmt/core.h>
@@ -15,14 +15,11 @@ namespace stakemine::config {
 namespace {
 
 std::optional<double> seconds_of_day_and_clock(std::string_view day, std::string_view clock, DateOrder order) {
-  constexpr double kMicroseconds = 1e6;
-  double days = 0;
-  if (!parse_date(trimmed(fmt::format("{} {}", day, clock)), order, days)) return std::nullopt;
-  return std::round(days * kSecondsOfDay * kMicroseconds) / kMicroseconds;
+  return seconds_since_1970(trimmed(fmt::format("{} {}", day, clock)), order);
 }
 
 bool is_plain_day(const std::string& text) {
-  return text.find(':') == std::string::npos && !measured_number(text) && DateEvidence{}.add(text);
+  return text.find(':') == std::string::npos && !measured_number(text) && is_date(text);
 }
 
 bool is_time_of_day(const std::string& text) {
@@ -67,17 +64,10 @@ int fit_of_halves(const TableReader& table, DayAndClock halves) {
   return of_day.empty() && has_listed_word(clock, kMoments) ? 1 : 0;
 }
 
-// If the sample leaves the order of day and month open, the whole file may decide it.
-DateOrder order_of_days(const TableReader& table, std::size_t column, const TableFormat& format) {
-  DateEvidence evidence;
-  const auto best = [&] { return evidence.best_order(DateOrder::day_first); };
-  for (const auto& row : table.sample()) evidence.add(row[column]);
-  if (!evidence.doubt_of_order(best()).empty() && FileStamp::of(table.path()).is_regular)
-    for (TableReader all{table.path(), {.text = {.format = format, .column = table.header()[column]}}}; all.next();)
-      evidence.add(all.text(column));
-  if (const std::string doubt = evidence.doubt_of_order(best()); !doubt.empty())
-    warn_of_input(table.path(), doubt + "; to state the order, write them like 2024-03-31");
-  return best();
+DateOrder order_of_days(const TableReader& table, std::size_t start, std::size_t end, const TableFormat& format) {
+  ColumnDates dates{table, start, end};
+  dates.settle(format);
+  return dates.order();
 }
 
 }  // namespace
@@ -98,7 +88,10 @@ std::optional<DayAndClock> split_time_of(const TableReader& table, std::size_t c
 }
 
 SplitTime::SplitTime(const TableReader& table, DayAndClock columns, const TableFormat& format)
-    : columns_(columns), order_(order_of_days(table, columns.day, format)) {
+    : SplitTime(table, columns, order_of_days(table, columns.day, columns.day, format)) {}
+
+SplitTime::SplitTime(const TableReader& table, DayAndClock columns, DateOrder order)
+    : columns_(columns), order_(order) {
   note_input(table.path(),
              fmt::format(R"(the date in "{}" and the time of day in "{}" are read as one time)",
                          shown_text(table.header()[columns.day]), shown_text(table.header()[columns.clock])));
@@ -122,7 +115,8 @@ std::optional<SplitPeriod> SplitPeriod::open(const TableReader& table, std::size
   std::optional<DayAndClock> of_end = split_time_of(table, end);
   if (!of_end && has_only(table, end, is_time_of_day)) of_end = DayAndClock{of_start->day, end};
   if (!of_end || of_start->clock == of_end->clock) return std::nullopt;
-  return SplitPeriod{{table, *of_start, format}, {table, *of_end, format}};
+  const DateOrder order = order_of_days(table, of_start->day, of_end->day, format);
+  return SplitPeriod{{table, *of_start, order}, {table, *of_end, order}};
 }
 
 double SplitPeriod::read_end(const TableReader& table, double start_s) {

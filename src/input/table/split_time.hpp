@@ -13,8 +13,6 @@
 
 namespace stakemine::config {
 
-inline constexpr double kSecondsOfDay = 86400;
-
 struct DayAndClock {
   std::size_t day = 0, clock = 0;  ///< columns
 };
@@ -28,6 +26,7 @@ class SplitTime {
  public:
   /// Notes that the columns are joined, and warns if the order of day and month is a guess.
   SplitTime(const TableReader& table, DayAndClock columns, const TableFormat& format);
+  SplitTime(const TableReader& table, DayAndClock columns, DateOrder order);
 
   [[nodiscard]] const DayAndClock& columns() const { return columns_; }
   /// Returns the seconds since 1970 for the current row. An empty date is that of the last row, and an empty time is

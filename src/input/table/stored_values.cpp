@@ -2,21 +2,20 @@
 #include "input/table/stored_values.hpp"
 
 #include "input/table/csv.hpp"
+#include "input/table/dates.hpp"
 #include "input/text/cell_text.hpp"
 #include "input/text/code_points.hpp"
 
 #include <algorithm>
 #include <charconv>
+#include <chrono>
 #include <cmath>
-#include <ctime>
 #include <optional>
 
 #include <fmt/format.h>
 
 namespace stakemine::config {
 namespace {
-
-constexpr double kSecondsOfDay = 86'400;
 
 // Returns the signs of a format that have a meaning, in small letters. Literal texts, colours and conditions have none,
 // but an elapsed time such as [ss] has.
@@ -48,19 +47,51 @@ std::string shown_percentage(double share) {
   return fmt::format("{}%", percent);
 }
 
-std::string date_text(double days, double day_of_1970) {
-  const std::time_t since_1970 = std::llround(days * kSecondsOfDay) - std::llround(day_of_1970 * kSecondsOfDay);
-  std::tm parts{};
-  ::gmtime_r(&since_1970, &parts);
-  std::string date = fmt::format("{}-{:02}-{:02}", parts.tm_year + 1900, parts.tm_mon + 1, parts.tm_mday);
-  if (parts.tm_hour + parts.tm_min + parts.tm_sec == 0) return date;
-  return fmt::format("{} {:02}:{:02}:{:02}", date, parts.tm_hour, parts.tm_min, parts.tm_sec);
+// Some programs store only 15 digits, which moves a date by up to 5 µs. Such a distance from a whole millisecond is
+// therefore dropped.
+std::chrono::microseconds time_of_days(double days) {
+  constexpr std::chrono::microseconds kStoringError{5};
+  const double whole_days = std::floor(days);
+  const std::chrono::microseconds in_day{std::llround((days - whole_days) * kSecondsOfDay * 1e6)};
+  const std::chrono::microseconds exact = std::chrono::days{std::llround(whole_days)} + in_day;
+  const std::chrono::microseconds rounded = std::chrono::round<std::chrono::milliseconds>(exact);
+  return std::chrono::abs(exact - rounded) <= kStoringError ? rounded : exact;
 }
 
-std::string clock_text(double days) {
-  const std::int64_t ms = std::llround(days * kSecondsOfDay * 1000);
-  const std::string whole = fmt::format("{}:{:02}:{:02}", ms / 3'600'000, ms / 60'000 % 60, ms / 1000 % 60);
-  return ms % 1000 == 0 ? whole : fmt::format("{}.{:03}", whole, ms % 1000);
+// \param hour_digits the least number.
+std::string clock_text(std::chrono::microseconds time, int hour_digits) {
+  const std::chrono::hh_mm_ss clock{time};
+  std::string whole = fmt::format("{:0{}}:{:02}:{:02}", clock.hours().count(), hour_digits, clock.minutes().count(),
+                                  clock.seconds().count());
+  const std::int64_t microseconds = clock.subseconds().count();
+  if (microseconds == 0) return whole;
+  if (microseconds % 1000 == 0) return fmt::format("{}.{:03}", whole, microseconds / 1000);
+  return fmt::format("{}.{:06}", whole, microseconds);
+}
+
+std::string date_text(double days, double day_of_1970) {
+  const std::chrono::sys_time<std::chrono::microseconds> time{time_of_days(days - day_of_1970)};
+  const std::chrono::sys_days day = std::chrono::floor<std::chrono::days>(time);
+  const std::chrono::year_month_day civil{day};
+  std::string date = fmt::format("{}-{:02}-{:02}", int{civil.year()}, unsigned{civil.month()}, unsigned{civil.day()});
+  if (time == day) return date;
+  return fmt::format("{} {}", date, clock_text(time - day, 2));
+}
+
+// An "m" means minutes after hours or before seconds, and a month anywhere else.
+bool shows_month(std::string signs) {
+  std::erase_if(signs, [](char sign) { return std::string_view{"dhms"}.find(sign) == std::string_view::npos; });
+  signs.erase(std::unique(signs.begin(), signs.end()), signs.end());
+  const std::string padded = " " + signs + " ";
+  for (std::size_t i = 1; i + 1 < padded.size(); ++i)
+    if (padded[i] == 'm' && padded[i - 1] != 'h' && padded[i + 1] != 's') return true;
+  return false;
+}
+
+// A format such as `d "days" hh:mm:ss` shows a duration. With "ddd", it shows the day of the week.
+bool counts_days(const std::string& signs) {
+  const auto has = [&](std::string_view sign) { return signs.find(sign) != std::string::npos; };
+  return has("d") && has("h") && !has("y") && !has("ddd") && !shows_month(signs);
 }
 
 // Twelve digits hide the rounding errors of the conversion to days and back.
@@ -82,6 +113,7 @@ std::optional<char32_t> escaped_unit(std::string_view text) {
 
 NumberFormat format_of_code(std::string_view code) {
   const std::string signs = signs_of_code(code);
+  if (counts_days(signs)) return NumberFormat::time;
   if (signs.find_first_of("yd") != std::string::npos) return NumberFormat::date;
   if (signs.find(':') != std::string::npos) return NumberFormat::time;
   if (signs.starts_with('s') || signs.starts_with("[s")) return NumberFormat::seconds;
@@ -94,7 +126,7 @@ NumberFormat format_of_code(std::string_view code) {
 
 NumberFormat built_in_format(std::size_t id) {
   if (id == 9 || id == 10) return NumberFormat::percent;
-  if ((id >= 18 && id <= 21) || (id >= 45 && id <= 47)) return NumberFormat::time;
+  if ((id >= 18 && id <= 21) || id == 32 || id == 33 || (id >= 45 && id <= 47)) return NumberFormat::time;
   const bool is_date = (id >= 14 && id <= 22) || (id >= 27 && id <= 36) || (id >= 50 && id <= 58);
   return is_date ? NumberFormat::date : NumberFormat::plain;
 }
@@ -113,8 +145,11 @@ TypedText shown_number(std::string_view stored, NumberFormat format, double day_
     const bool is_whole = stored.find_first_not_of("-0123456789") == std::string_view::npos;
     return {CellType::number, is_whole ? std::string{stored} : fmt::format("{}", number)};
   }
+  // The built-in formats 34, 35, 55 and 56 show times in Chinese, and dates in other languages.
+  if (format == NumberFormat::date && number < 1) format = NumberFormat::time;
   if (format == NumberFormat::date) return {CellType::date, date_text(number, day_of_1970)};
-  return {CellType::time, format == NumberFormat::time ? clock_text(number) : duration_text(number, format)};
+  return {CellType::time,
+          format == NumberFormat::time ? clock_text(time_of_days(number), 1) : duration_text(number, format)};
 }
 
 std::string without_escapes(std::string_view text) {

@@ -16,6 +16,9 @@ struct TableFile {
   std::shared_ptr<const Sheet> sheet{};  ///< null: the file is a text
 };
 
+/// Unpacks the file, and leaves the bytes of a text in their encoding.
+[[nodiscard]] TableFile unpack_table_file(const std::string& path, const TextRequest& request);
+
 /// Works like open_text_file(), but a workbook keeps its cells.
 [[nodiscard]] TableFile open_table_file(const std::string& path, const TextRequest& request);
 

@@ -28,7 +28,6 @@ struct HeadRecord {
   std::vector<std::string> cells;  ///< clean
   std::size_t filled = 0;          ///< cells with a text
   std::size_t reach = 0;           ///< cells up to the last with a text
-  bool is_converted = false;       ///< from Windows-1252
 };
 
 /// Holds the first records of a sheet, or of a text that is read with one separator.

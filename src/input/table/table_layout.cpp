@@ -2,10 +2,11 @@
 #include "input/table/table_layout.hpp"
 
 #include "core/input_notes.hpp"
-#include "input/json/quoted.hpp"
 #include "input/table/layout_cache.hpp"
 #include "input/table/sheet.hpp"
+#include "input/table/stated_columns.hpp"
 #include "input/table/table_header.hpp"
+#include "input/text/encoding.hpp"
 #include "input/text/file_kinds.hpp"
 #include "input/text/text_in_memory.hpp"
 
@@ -50,10 +51,9 @@ TableSample read_records(CsvReader reader, TableSeparator separator, std::size_t
       HeadRecord record{.index = index, .line = reader.line(), .cells = {}};
       for (const std::string_view field : reader.row()) {
         bytes += field.size();
-        if (record.cells.emplace_back(clean_text(field)).empty()) continue;
+        if (record.cells.emplace_back(trimmed(field)).empty()) continue;
         ++record.filled;
         record.reach = record.cells.size();
-        record.is_converted = record.is_converted || (probe.records.size() < kProbedRecords && !is_utf8(field));
       }
       if (record.filled == 0) continue;
       if (!begins_comment(record.cells.front()) || record.cells.size() > 1) ++widths[record.cells.size()];
@@ -192,6 +192,13 @@ void refuse_empty_table(const std::string& path, const TableSample& probe, std::
                                  : fmt::format("{}: is empty; its first line must name the columns", path));
 }
 
+// A renamed column can still be found by its name in the file.
+void apply_stated_columns(const std::string& path, const Value& columns, TableLayout& layout) {
+  layout.stated_columns = columns;
+  layout.names = with_stated_roles(path, layout.written_names, columns);
+  for (std::size_t column = 0; column < layout.names.size(); ++column) layout.by_name[layout.names[column]] = column;
+}
+
 // \param probe has its header. \param read_sample reads the same records, and more.
 template <class ReadSample>
 TableLayout layout_of(const std::string& path, const TableRequest& request, TableSample probe,
@@ -214,6 +221,8 @@ TableLayout layout_of(const std::string& path, const TableRequest& request, Tabl
   }
   layout.has_comments = request.text.format.comments;
   index_names(path, request.text.column, layout);
+  layout.written_names = layout.names;
+  if (request.text.format.columns) apply_stated_columns(path, *request.text.format.columns, layout);
   find_number_styles(path, request, layout);
   return layout;
 }
@@ -295,6 +304,7 @@ namespace {
 TableLayout layout_of_head(const std::string& path, std::string head_text, const TableRequest& request) {
   const TableFormat& format = request.text.format;
   refuse_other_text(path, std::string_view{head_text}.substr(0, std::size_t{1} << 14));
+  expect_utf8(path, head_text);
   const std::optional<TableSeparator> stated = separator_in_first_line(head_text);
   const std::uint64_t first_line = std::max<std::uint64_t>(format.header_line.value_or(0), stated ? 2 : 1);
   const auto head = std::make_shared<const ByteSource>(path, std::move(head_text));
@@ -303,7 +313,6 @@ TableLayout layout_of_head(const std::string& path, std::string head_text, const
   if (!format.separator && probe.separator != request.usual_separator && probe.width > 1)
     note_input(path,
                fmt::format("its fields are separated by {}", separator_in_words(probe.separator, probe.least_gap)));
-  if (std::ranges::any_of(probe.records, &HeadRecord::is_converted)) note_windows_1252(path);
   const TableSeparator separator = probe.separator;
   const std::size_t least_gap = probe.least_gap;
   return layout_of(path, request, std::move(probe), nullptr,
@@ -330,11 +339,6 @@ TableLayout find_layout(const std::shared_ptr<const Sheet>& sheet, const TableRe
   });
   tell_of_cells(*sheet, layout);
   return layout;
-}
-
-void note_windows_1252(const std::string& path) {
-  note_input(path, R"(its text is not UTF-8, and is read as Windows-1252; if letters look wrong, set "encoding" in )"
-                   R"("format")");
 }
 
 }  // namespace stakemine::config

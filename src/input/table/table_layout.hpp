@@ -33,6 +33,8 @@ struct TableLayout {
   std::uint64_t header_line = 1;
   std::size_t records_above = 0;  ///< all records before the first row, also empty lines
   std::vector<std::string> names;
+  Value stated_columns;                          ///< as TableFormat::columns, or null
+  std::vector<std::string> written_names;        ///< before TableFormat::columns has renamed some
   bool has_separators_at_ends = false;           ///< most rows have more fields than the header
   std::vector<std::vector<std::string>> sample;  ///< [rows, columns] the clean texts of the first rows
   std::vector<std::uint64_t> sample_lines;       ///< [rows]
@@ -57,9 +59,6 @@ void find_number_styles(const std::string& path, const TableRequest& request, Ta
 /// Replaces each run of spaces and tabs between two fields by one tab. Fewer spaces than `least_gap` stay.
 [[nodiscard]] std::string with_tabs_for_spaces(const ByteSource& text, const TextRequest& request,
                                                std::size_t least_gap);
-
-/// Says that texts which are not UTF-8 are taken for Windows-1252.
-void note_windows_1252(const std::string& path);
 
 /// Returns whether a line that begins with this text may be a comment. Among the rows, it is one if it has another
 /// number of fields than the header.

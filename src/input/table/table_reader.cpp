@@ -5,7 +5,6 @@
 #include "core/input_notes.hpp"
 #include "core/nearest_name.hpp"
 #include "input/graph/graph_file.hpp"
-#include "input/json/quoted.hpp"
 #include "input/opening_old_study.hpp"
 #include "input/table/commented_rows.hpp"
 #include "input/table/json_table.hpp"
@@ -62,7 +61,10 @@ struct TableReader::Opened {
   TableLayout layout;
 };
 
-TableReader::Opened TableReader::open(const std::string& path, const TableRequest& request) {
+TableReader::Opened TableReader::open(const std::string& path, TableRequest request) {
+  // The file does not have the new name of a column, so its own name must lead to the sheet and the header.
+  const std::optional<Value>& stated = request.text.format.columns;
+  if (stated && !stated->object().empty()) request.text.column = stated->object().front().value.string();
   auto [file, sheet] = open_table_file(path, request.text);
   if (sheet != nullptr) return {std::move(file), find_layout(sheet, request)};
   const bool has_graph_nodes = request.text.format.list == "nodes" && begins_like_graph_markup(*file.bytes);
@@ -70,9 +72,11 @@ TableReader::Opened TableReader::open(const std::string& path, const TableReques
     TableRequest whole{.text = request.text};
     whole.text.extent = TextRequest::Extent::whole;
     if (request.text.extent != whole.text.extent && file.bytes->size()) file = open_text_file(path, whole.text);
-    file = has_graph_nodes ? csv_of_nodes(read_graph_file(path, request.text.format))
+    whole.text.format.columns.reset();
+    file = has_graph_nodes ? csv_of_nodes(read_graph_file(path, whole.text.format))
                            : csv_of_json(*file.bytes, request.text.format.list);
-    whole.text.format = {.separator = TableSeparator::comma, .decimal_comma = false, .header_line = 1};
+    whole.text.format = {
+        .separator = TableSeparator::comma, .decimal_comma = false, .header_line = 1, .columns = stated};
     return {file, find_layout(*file.bytes, whole)};
   }
   if (std::optional<std::string> csv =
@@ -115,6 +119,10 @@ std::optional<bool> TableReader::has_comments() const {
   return layout_->has_comments;
 }
 
+bool TableReader::has_stated_role(std::string_view role) const {
+  return layout_->stated_columns.find(role) != nullptr;
+}
+
 bool TableReader::is_empty_column(std::size_t column) const {
   return layout_->is_empty[column];
 }
@@ -128,7 +136,7 @@ const std::vector<std::vector<std::string>>& TableReader::sample() const {
 }
 
 std::optional<std::size_t> TableReader::find_column(std::string_view name) const {
-  const std::string clean = clean_text(name);
+  const std::string clean{trimmed(name)};
   if (const auto found = layout_->by_name.find(clean); found != layout_->by_name.end()) return found->second;
   const std::string key = name_key(clean);
   if (key.empty() || layout_->by_key.count(key) != 1) return std::nullopt;
@@ -149,7 +157,6 @@ std::size_t TableReader::column_index(std::string_view name) const {
 }
 
 bool TableReader::next() {
-  converted_.clear();
   do {
     if (!records_.next_of_any_length()) return false;
   } while (is_skipped());
@@ -160,7 +167,7 @@ bool TableReader::next() {
 // For nearly all rows, the first field alone shows that the row is not skipped.
 bool TableReader::is_skipped() const {
   const std::span<const std::string_view> row = records_.row();
-  if (begins_like_number(row.front()) && row.front().front() != header().front().c_str()[0]) return false;
+  if (begins_like_number(row.front()) && row.front().front() != layout_->written_names.front().c_str()[0]) return false;
   const std::string_view first = trimmed(row.front());
   if (first.empty() && header().size() > 1 && std::ranges::all_of(row, is_blank))
     return layout_->sheet == nullptr || !layout_->sheet->row_has(line(), CellType::formula_without_value);
@@ -175,7 +182,7 @@ bool TableReader::is_skipped() const {
     return true;
   }
   for (std::size_t column = 0; column < row.size(); ++column)
-    if (!is_empty_column(column) && text(column) != header()[column]) return false;
+    if (!is_empty_column(column) && text(column) != layout_->written_names[column]) return false;
   note_input(path(), "lines that repeat the header are skipped");
   return true;
 }
@@ -222,12 +229,7 @@ bool TableReader::is_named_total() const {
 }
 
 std::string_view TableReader::text(std::size_t column) const {
-  const auto is_visible = [](char byte) { return byte > ' ' && byte < 0x7F; };
-  if (std::ranges::all_of(field(column), is_visible)) return field(column);
-  const std::string_view text = trimmed(field(column));
-  if (is_utf8(text)) return text;
-  if (!std::exchange(has_told_encoding_, true)) note_windows_1252(path());
-  return converted_.emplace_front(clean_text(text));
+  return trimmed(field(column));
 }
 
 std::optional<NumberWithUnit> TableReader::read_number(std::size_t column, std::string_view text,

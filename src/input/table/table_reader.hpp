@@ -23,7 +23,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <forward_list>
 #include <memory>
 #include <optional>
 #include <string>
@@ -67,6 +66,8 @@ class TableReader {
   [[nodiscard]] bool has_decimal_comma() const;
   /// As TableFormat::comments.
   [[nodiscard]] std::optional<bool> has_comments() const;
+  /// Whether TableFormat::columns names a column for this role.
+  [[nodiscard]] bool has_stated_role(std::string_view role) const;
   /// As TextFile::whole_bytes.
   [[nodiscard]] std::uint64_t whole_bytes() const noexcept { return whole_bytes_; }
   /// Whether the column has neither a name nor a text in the first rows, as when each line ends with a separator.
@@ -89,7 +90,7 @@ class TableReader {
   /// Whether the first text of the row is a word such as "Total" or "Average".
   [[nodiscard]] bool is_named_total() const;
 
-  /// The text of a field as clean_text() gives it. Valid until the next call of next().
+  /// The text of a field without spaces around it. Valid until the next call of next().
   [[nodiscard]] std::string_view text(std::size_t column) const;
   [[nodiscard]] CellType type(std::size_t column) const;
   /// The field as a finite number, without the unit of its column. \throws UserError if it is missing or no number.
@@ -108,7 +109,7 @@ class TableReader {
   enum class Remark : std::uint8_t { none = 0, assumed_mark = 1, other_mark = 2, dropped_unit = 4 };
   struct Opened;
   explicit TableReader(Opened opened);
-  static Opened open(const std::string& path, const TableRequest& request);
+  static Opened open(const std::string& path, TableRequest request);
 
   [[nodiscard]] bool is_skipped() const;
   void check_width() const;
@@ -122,10 +123,8 @@ class TableReader {
   std::shared_ptr<const TableLayout> layout_;
   CsvReader records_;
   std::uint64_t whole_bytes_ = 0;
-  bool is_plain_ = true;                              // as NumberStyle::is_plain of all columns
-  mutable std::forward_list<std::string> converted_;  // texts of the current row that were not UTF-8
-  mutable std::vector<std::uint8_t> told_;            // [columns] the sum of their Remarks; empty: none
-  mutable bool has_told_encoding_ = false;
+  bool is_plain_ = true;                    // as NumberStyle::is_plain of all columns
+  mutable std::vector<std::uint8_t> told_;  // [columns] the sum of their Remarks; empty: none
 };
 
 }  // namespace stakemine::config

@@ -2,6 +2,7 @@
 #include "input/table/task_times.hpp"
 
 #include "core/input_notes.hpp"
+#include "input/table/column_dates.hpp"
 #include "input/table/column_roles.hpp"
 #include "input/table/log_formats.hpp"
 #include "input/table/quantity_cells.hpp"
@@ -42,7 +43,7 @@ std::optional<std::size_t> column_with_cell(const TableReader& table, const Pred
 
 // Slurm writes "Unknown" for a time that has not come.
 bool is_unknown_time(std::string_view text) {
-  return is_gap(text) || text == "Unknown";
+  return is_gap(text) || text == "Unknown" || is_zero_date(text);
 }
 
 // Decides which rows are tasks, and counts the others.
@@ -54,6 +55,7 @@ class TaskRows {
         steps_(table, columns_, whole),
         column_(column),
         start_(options.start_column ? table.column_index(*options.start_column) : column),
+        began_(column_for(table.header(), ColumnRole::task_start)),
         end_(columns_.is_of_slurm ? column_with_key(table, {"end"}) : std::nullopt),
         fills_gaps_(options.missing.has_value()) {}
 
@@ -107,8 +109,8 @@ class TaskRows {
   }
 
   [[nodiscard]] bool has_failed() const {
-    return is_in_state(
-               {"fail", "timeout", "cancel", "outofme", "nodefail", "abort", "killed", "requeued", "preempted"}) ||
+    return is_in_state({"fail", "timeout", "cancel", "outofme", "nodefail", "abort", "killed", "requeued", "preempted",
+                        "deadline"}) ||
            (columns_.exit_code &&
             table_.text(*columns_.exit_code).find_first_of("123456789") != std::string_view::npos);
   }
@@ -120,11 +122,16 @@ class TaskRows {
            (columns_.job && table_.text(*columns_.job).find('[') != std::string_view::npos);
   }
 
+  [[nodiscard]] bool has_never_run() const {
+    const bool took_no_time = table_.text(start_).find_first_of("123456789") == std::string_view::npos;
+    if (!took_no_time) return false;
+    if (is_in_state({"cancel", "deadline", "revoked", "bootfail"})) return true;
+    return columns_.is_of_slurm && began_ && is_unknown_time(table_.text(*began_));
+  }
+
   LineList* reason_to_leave_out() {
     const std::string_view time = table_.text(column_);
-    const bool took_no_time = table_.text(start_).find_first_of("123456789") == std::string_view::npos;
-    if (is_in_state({"pending", "running", "processing", "suspended", "queued"}) ||
-        (took_no_time && is_in_state({"cancel"})) || lacks_end())
+    if (is_in_state({"pending", "running", "processing", "suspended", "queued"}) || has_never_run() || lacks_end())
       return &unfinished_;
     const bool lacks_time = is_unknown_time(time) || is_unknown_time(table_.text(start_));
     return lacks_time && !is_skipped_by_reader() && !fills_gaps_ ? &gaps_ : nullptr;
@@ -133,8 +140,9 @@ class TaskRows {
   const TableReader& table_;
   TaskRowColumns columns_;
   JobSteps steps_;
-  std::size_t column_, start_;      // They are equal for a column of durations.
-  std::optional<std::size_t> end_;  // only of Slurm
+  std::size_t column_, start_;        // They are equal for a column of durations.
+  std::optional<std::size_t> began_;  // also beside a column of durations
+  std::optional<std::size_t> end_;    // only of Slurm
   bool fills_gaps_;
   std::uint64_t rows_ = 0;  // that are no steps
   LineList unfinished_, gaps_, failed_;
@@ -166,6 +174,34 @@ constexpr std::array kUnmodelledFacts{
     UnmodelledFact{ColumnRole::task_dependencies, shows_dependency,
                    "tasks depend on others, but none waits here, so the real job may take longer"}};
 
+// Reads the times that put the tasks in order.
+class TaskOrder {
+ public:
+  // \param ends of the tasks, which help to tell the order of day and month; or else the same column as `times`.
+  TaskOrder(const TableReader& table, std::size_t times, std::size_t ends, const TableFormat& format)
+      : table_(table), cells_(table, times, Dimension::duration, ""), dates_(table, times, ends) {
+    if (const std::optional<SplitPeriod> period = SplitPeriod::open(table, times, ends, format)) {
+      split_ = period->start;
+    } else if (const std::optional<DayAndClock> halves = split_time_of(table, times)) {
+      split_.emplace(table, *halves, format);
+    } else {
+      dates_.settle(format);
+    }
+  }
+
+  // A task without a time comes last.
+  [[nodiscard]] double rank() {
+    if (is_unknown_time(table_.text(cells_.column()))) return std::numeric_limits<double>::infinity();
+    return split_ ? split_->read(table_) : dates_.read(cells_);
+  }
+
+ private:
+  const TableReader& table_;
+  QuantityCells cells_;
+  ColumnDates dates_;
+  std::optional<SplitTime> split_;
+};
+
 // Collects the tasks of several files.
 class TaskLog {
  public:
@@ -178,12 +214,11 @@ class TaskLog {
     separator_ = table.separator();
     const std::size_t column = table.column_index(options.column), first = tasks_.size();
     if (!options.unit) options.unit = unit_in_log(table, column);
-    std::optional<QuantityCells> order;
-    if (options.order_by && !options.order_by->empty())
-      order.emplace(table, table.column_index(*options.order_by), Dimension::duration, "");
-    std::optional<SplitTime> split_order;
-    if (const auto halves = order ? split_time_of(table, order->column()) : std::nullopt)
-      split_order.emplace(table, *halves, request.text.format);
+    std::optional<TaskOrder> order;
+    if (options.order_by && !options.order_by->empty()) {
+      const std::size_t times = table.column_index(*options.order_by);
+      order.emplace(table, times, options.start_column ? column : times, request.text.format);
+    }
     if (!options.order_by) warn_of_order(table);
     watch_columns(table);
     TaskRows rows{table, column, options, files_ == 1 && FileStamp::of(path).is_regular ? &request : nullptr};
@@ -193,8 +228,7 @@ class TaskLog {
       if (rows.is_skipped_by_reader()) return false;
       warn_of_unmodelled(table);
       tasks_.emplace_back();
-      if (order && !is_unknown_time(table.text(order->column())))
-        tasks_.back().rank = split_order ? split_order->read(table) : order->instant();
+      if (order) tasks_.back().rank = order->rank();
       return false;
     });
     rows.report();

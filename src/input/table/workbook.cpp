@@ -39,7 +39,7 @@ std::shared_ptr<const Sheet> choose_sheet(const ZipArchive& zip, const std::stri
   std::vector<std::string_view> names;
   for (const SheetPart& part : book.sheets) names.push_back(part.name);
   if (const auto& wanted = request.format.sheet) {
-    const auto part = std::ranges::find(book.sheets, clean_text(*wanted), &SheetPart::name);
+    const auto part = std::ranges::find(book.sheets, trimmed(*wanted), &SheetPart::name);
     if (part != book.sheets.end()) return read_sheet(zip, book, *part, memory_bytes);
     throw UserError(fmt::format(R"({}: there is no sheet "{}"; expected {})", zip.path(), *wanted, quoted_list(names)));
   }

@@ -266,7 +266,7 @@ Workbook read_workbook(const ZipArchive& zip, const std::string& file, double me
     const std::string& part = link->second.file;
     if (!bytes_of_sheets.emplace(part, zip.bytes_of(part)).second) zip.refuse_damage();
     const std::string_view state = tag.attribute("state");
-    book.sheets.push_back({.name = clean_text(tag.attribute("name").substr(0, kLongestName)),
+    book.sheets.push_back({.name = std::string{trimmed(tag.attribute("name").substr(0, kLongestName))},
                            .file = part,
                            .is_hidden = !state.empty() && state != "visible"});
   };

@@ -2,7 +2,6 @@
 #include "input/text/cell_text.hpp"
 
 #include "core/printable.hpp"
-#include "input/json/quoted.hpp"
 #include "input/text/code_points.hpp"
 
 #include <algorithm>
@@ -42,33 +41,34 @@ bool is_of_word(char byte) {
          static_cast<unsigned char>(byte) >= 0x80;
 }
 
-std::string from_windows_1252(std::string_view text) {
-  // These are the characters 0x80 to 0x9F of Windows-1252. All others have the same numbers as in Unicode.
-  constexpr std::u32string_view kOwn = U"€\uFFFD‚ƒ„…†‡ˆ‰Š‹Œ\uFFFDŽ\uFFFD\uFFFD‘’“”•–—˜™š›œ\uFFFDžŸ";
-  static_assert(kOwn.size() == 32);
-  std::string converted;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    append_utf8(byte >= 0x80 && byte < 0xA0 ? kOwn[byte - 0x80U] : char32_t{byte}, converted);
-  }
-  return converted;
+// Unicode does not decompose these letters.
+char32_t without_stroke(char32_t letter) {
+  constexpr std::u32string_view kStroked = U"łøđħıŧ", kPlain = U"lodhit";
+  const std::size_t index = kStroked.find(letter);
+  return index == std::u32string_view::npos ? letter : kPlain[index];
 }
 
-// Returns the small letter without its accent.
-char32_t plain_letter(char32_t letter) {
-  // These are the plain forms of the letters U+00C0 to U+017F. A space stands for a letter that has none.
-  constexpr std::string_view kLatin =
-      "aaaaaa ceeeeiiii nooooo ouuuuy  aaaaaa ceeeeiiii nooooo ouuuuy y"
-      "aaaaaaccccccccddddeeeeeeeeeegggggggghhhhiiiiiiiiii  jjkk lllllll"
-      "lllnnnnnn   oooooo  rrrrrrssssssssttttttuuuuuuuuuuuuwwyyyzzzzzz ";
-  static_assert(kLatin.size() == 0x180 - 0xC0);
-  letter = narrow_form(letter);
-  if (letter >= 0xC0 && letter < 0x180 && kLatin[letter - 0xC0] != ' ')
-    return static_cast<char32_t>(kLatin[letter - 0xC0]);
-  if ((letter >= U'A' && letter <= U'Z') || (letter >= U'Α' && letter <= U'Ω') || (letter >= U'А' && letter <= U'Я'))
-    letter += 0x20;
-  if (letter == U'й') return U'и';
-  return letter == U'ё' || letter == U'Ё' ? U'е' : letter;
+// Only these accents are dropped. Without their marks, different words of Japanese or Hindi would be equal.
+bool is_accent(char32_t point) {
+  return point >= 0x300 && point < 0x370;
+}
+
+std::string plain_letters(std::string_view text) {
+  const std::string folded = folded_text(text);
+  std::string plain;
+  for (std::string_view rest = folded; !rest.empty();) {
+    const char32_t letter = take_code_point(rest);
+    if (!is_accent(letter)) append_utf8(without_stroke(letter), plain);
+  }
+  return plain;
+}
+
+// Gives the result of plain_letters() for ASCII, which nearly all cells are, at a tenth of the cost.
+std::string small_letters(std::string_view ascii) {
+  std::string small{ascii};
+  for (char& byte : small)
+    if (is_capital_letter(byte)) byte = static_cast<char>(byte - 'A' + 'a');
+  return small;
 }
 
 }  // namespace
@@ -88,37 +88,8 @@ std::string_view trimmed(std::string_view text) noexcept {
   return text;
 }
 
-bool is_utf8(std::string_view text) {
-  while (!text.empty()) {
-    if (static_cast<unsigned char>(text.front()) < 0x80) {
-      text.remove_prefix(1);
-      continue;
-    }
-    // A valid character is written in the one way in which append_utf8() writes it.
-    const std::string_view from = text;
-    const char32_t point = take_code_point(text);
-    std::string written;
-    append_utf8(point, written);
-    const bool is_surrogate = point >= 0xD800 && point < 0xE000;
-    if (is_surrogate || point > 0x10FFFF || written != from.substr(0, from.size() - text.size())) return false;
-  }
-  return true;
-}
-
-std::string clean_text(std::string_view text) {
-  text = trimmed(text);
-  return is_utf8(text) ? std::string{text} : std::string{trimmed(from_windows_1252(text))};
-}
-
 std::string spelling_key(std::string_view text) {
-  std::string key;
-  while (!text.empty()) {
-    const char32_t letter = take_code_point(text);
-    const bool is_accent = letter >= 0x300 && letter < 0x370;
-    const bool is_direction_mark = (letter >= 0x200B && letter <= 0x200F) || (letter >= 0x202A && letter <= 0x202E) ||
-                                   (letter >= 0x2066 && letter <= 0x2069);
-    if (!is_accent && !is_direction_mark) append_utf8(letter == 0xA0 ? U' ' : plain_letter(letter), key);
-  }
+  std::string key = is_ascii(text) ? small_letters(text) : plain_letters(text);
   if (key.size() > 1 && key.back() == '.') key.pop_back();
   return key;
 }

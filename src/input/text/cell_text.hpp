@@ -13,11 +13,8 @@ namespace stakemine::config {
 /// Removes spaces and tabs at both ends, also no-break and invisible spaces, byte order marks and bytes of value 0.
 [[nodiscard]] std::string_view trimmed(std::string_view text) noexcept;
 
-/// The trimmed text in UTF-8. A text that is not valid UTF-8 is taken for Windows-1252.
-[[nodiscard]] std::string clean_text(std::string_view text);
-
 /// A key that is equal for texts that differ only in case, in accents or their encoding, in the width of letters, or in
-/// a final full stop. It knows Latin, Greek and Cyrillic letters.
+/// a final full stop.
 [[nodiscard]] std::string spelling_key(std::string_view text);
 
 /// The spelling key without spaces and punctuation: "Down From" and "down_from" name the same column.

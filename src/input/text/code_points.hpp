@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Reads single characters of texts in UTF-8.
+/// Reads, writes and compares the characters of texts in UTF-8, with the library utf8proc.
 #pragma once
 
-#include <algorithm>
-#include <bit>
 #include <cstddef>
 #include <string>
 #include <string_view>
@@ -14,26 +12,30 @@ namespace stakemine::config {
   return (static_cast<unsigned char>(byte) & 0xC0U) == 0x80U;
 }
 
-/// Removes the first character of a text that is not empty, and returns it. Invalid UTF-8 gives some character.
-[[nodiscard]] inline char32_t take_code_point(std::string_view& text) {
-  const auto first = static_cast<unsigned char>(text.front());
-  const auto leading_ones = static_cast<unsigned>(std::countl_one(first));
-  const std::size_t bytes = std::min<std::size_t>(std::clamp(leading_ones, 1U, 4U), text.size());
-  char32_t point = first & (0x7FU >> leading_ones);
-  for (std::size_t i = 1; i < bytes; ++i) point = point << 6U | (static_cast<unsigned char>(text[i]) & 0x3FU);
-  text.remove_prefix(bytes);
-  return point;
+[[nodiscard]] inline bool is_ascii(std::string_view text) {
+  unsigned char all_bits = 0;
+  for (const char byte : text) all_bits |= static_cast<unsigned char>(byte);
+  return all_bits < 0x80;
 }
 
-inline void append_utf8(char32_t point, std::string& text) {
-  if (point < 0x80) {
-    text.push_back(static_cast<char>(point));
-    return;
-  }
-  const unsigned more = 1U + (point >= 0x800 ? 1U : 0U) + (point >= 0x10000 ? 1U : 0U);
-  text.push_back(static_cast<char>(0xFF80U >> more | point >> (6 * more)));
-  for (unsigned i = more; i > 0; --i) text.push_back(static_cast<char>(0x80U | (point >> (6 * (i - 1)) & 0x3FU)));
+/// Returns the number of bytes before the first one that is not valid UTF-8.
+[[nodiscard]] std::size_t length_of_utf8(std::string_view text);
+
+[[nodiscard]] inline bool is_utf8(std::string_view text) {
+  return length_of_utf8(text) == text.size();
 }
+
+/// Removes the first character of a text that is not empty, and returns it. An invalid byte gives U+FFFD.
+[[nodiscard]] char32_t take_code_point(std::string_view& text);
+
+void append_utf8(char32_t point, std::string& text);
+
+/// Returns the text with folded case, with accents as characters of their own (NFKD), and without invisible marks. A
+/// text that is not UTF-8 stays.
+[[nodiscard]] std::string folded_text(std::string_view text);
+
+/// Returns the columns that a character fills in a terminal.
+[[nodiscard]] std::size_t width_of_character(char32_t point);
 
 /// Returns the ASCII character for a full-width form, as East Asian keyboards type it. Any other character stays.
 [[nodiscard]] inline char32_t narrow_form(char32_t point) {

@@ -5,6 +5,7 @@
 
 #include "input/table/csv.hpp"
 #include "input/text/cell_text.hpp"
+#include "input/text/encoding.hpp"
 
 #include <algorithm>
 #include <array>
@@ -118,27 +119,7 @@ void refuse_file_kind(const std::string& path, std::string_view what, std::strin
   throw UserError(fmt::format("{}: is {}; {}", path, what, remedy));
 }
 
-std::string_view wide_encoding_of(std::string_view head) {
-  if (head.starts_with("\xFF\xFE\0\0"sv)) return "UTF-32LE";
-  if (head.starts_with("\0\0\xFE\xFF"sv)) return "UTF-32BE";
-  if (head.starts_with("\xFF\xFE")) return "UTF-16LE";
-  if (head.starts_with("\xFE\xFF")) return "UTF-16BE";
-  // Without a byte order mark, most pairs of bytes are a character of ASCII and a zero.
-  constexpr std::size_t kMaxPairs = 256;
-  const std::size_t pairs = std::min(head.size() / 2, kMaxPairs);
-  const auto is_text = [](unsigned char byte) {
-    return byte == '\n' || byte == '\r' || byte == '\t' || (byte >= ' ' && byte < 0x80);
-  };
-  std::size_t little = 0, big = 0;
-  for (std::size_t i = 0; i < pairs; ++i) {
-    little += is_text(head[2 * i]) && head[2 * i + 1] == '\0' ? 1 : 0;
-    big += head[2 * i] == '\0' && is_text(head[2 * i + 1]) ? 1 : 0;
-  }
-  if (pairs < 2 || 4 * std::max(little, big) < 3 * pairs) return {};
-  return little > big ? "UTF-16LE" : "UTF-16BE";
-}
-
-void refuse_binary_file(const std::string& path, std::string_view head) {
+void refuse_known_binary_format(const std::string& path, std::string_view head) {
   constexpr std::size_t kTarMark = 257;
   for (const FileKind& kind : kBinaryKinds)
     if (head.starts_with(kind.begin)) refuse_file_kind(path, kind.what, kind.remedy);
@@ -146,10 +127,16 @@ void refuse_binary_file(const std::string& path, std::string_view head) {
     refuse_file_kind(path, "compressed with bzip2", "unpack it first: bunzip2 FILE");
   if (has_at(head, kTarMark, "ustar") && head.substr(0, kTarMark).ends_with('\0'))
     refuse_file_kind(path, "a tar archive", "unpack it first: tar xf FILE");
+}
+
+void refuse_binary_data(const std::string& path, std::string_view head) {
   const auto controls = static_cast<std::size_t>(std::ranges::count_if(
       head, [](unsigned char byte) { return byte < 0x20 && byte != '\n' && byte != '\r' && byte != '\t'; }));
   if (controls > 4 && 16 * controls > head.size())
-    refuse_file_kind(path, "binary data, not text", "export the rows as CSV from the program that made the file");
+    refuse_file_kind(
+        path, "binary data, not text",
+        "export the rows as CSV from the program that made the file; if it is UTF-16 without a byte order mark, " +
+            how_to_state_encoding("UTF-16LE"));
 }
 
 void refuse_other_text(const std::string& path, std::string_view head) {

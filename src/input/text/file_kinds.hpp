@@ -7,18 +7,17 @@
 
 namespace stakemine::config {
 
-/// Returns "UTF-16LE", "UTF-16BE", "UTF-32LE" or "UTF-32BE", and an empty text for any other encoding.
-[[nodiscard]] std::string_view wide_encoding_of(std::string_view head);
-
 /// Returns whether the first line after any comments has a number, and then entries index:value.
 [[nodiscard]] bool begins_like_libsvm(std::string_view text);
 /// Works like begins_like_libsvm(), but accepts labels that are words, such as "benign". It needs two entries.
 [[nodiscard]] bool begins_like_libsvm_with_names(std::string_view text);
 
-/// \throws UserError that names the format and how to make CSV of it, if the file is not text.
-void refuse_binary_file(const std::string& path, std::string_view head);
+/// \throws UserError that names the format and how to make CSV of it, if the file is Parquet, HDF5 or the like.
+void refuse_known_binary_format(const std::string& path, std::string_view head);
+/// \throws UserError if the bytes have too many control characters to be a text.
+void refuse_binary_data(const std::string& path, std::string_view head);
 
-/// \throws UserError like refuse_binary_file(), if the text is JSON, XML, ARFF or LIBSVM.
+/// \throws UserError like refuse_known_binary_format(), if the text is JSON, XML, ARFF or LIBSVM.
 void refuse_other_text(const std::string& path, std::string_view head);
 
 /// \throws UserError `PATH: is WHAT; REMEDY`

@@ -1,19 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/input/text_file.hpp"
 
-#include "core/input_notes.hpp"
 #include "input/table/sheet.hpp"
 #include "input/table/table_file.hpp"
 #include "input/table/workbook.hpp"
+#include "input/text/cell_text.hpp"
+#include "input/text/encoding.hpp"
 #include "input/text/file_kinds.hpp"
 #include "input/text/text_in_memory.hpp"
 
 #include <array>
-#include <cerrno>
-#include <cstring>
 #include <vector>
 
-#include <iconv.h>
 #include <zlib.h>
 
 namespace stakemine::config {
@@ -25,11 +23,6 @@ std::string first_bytes(const ByteSource& bytes) {
   std::string head(4096, '\0');
   head.resize(bytes.read(0, head));
   return head;
-}
-
-TextFile text_of(TextInMemory& text) {
-  const std::uint64_t size = text.view().size();
-  return {std::make_shared<const ByteSource>(text.path(), text.take()), size};
 }
 
 // The last four bytes of a gzip file are the size of its last member's text, modulo 2^32 (RFC 1952).
@@ -86,57 +79,23 @@ TextFile unpack_gzip(const ByteSource& packed, const TextRequest& request) {
   TextInMemory text{packed.path(), request.memory_bytes};
   GzipStream stream{packed};
   while (text.view().size() < ByteSource::kHeadBytes)
-    if (!stream.unpack_more(text)) return text_of(text);
+    if (!stream.unpack_more(text)) return text.take_file();
   // The head says how well the file is packed. If the trailer agrees, a text that is too long is refused at once.
   const double expansion = static_cast<double>(text.view().size()) / static_cast<double>(stream.packed_bytes_used());
   const auto estimate = static_cast<std::uint64_t>(expansion * static_cast<double>(packed.size().value_or(0)));
   const std::uint64_t stated = size_in_gzip_trailer(packed);
   const bool is_stated = stated > estimate / 2 && stated < 2 * estimate;
   text.check_size(is_stated ? stated : estimate / 2);
-  if (request.extent == TextRequest::Extent::head) return {text_of(text).bytes, is_stated ? stated : estimate};
+  if (request.extent == TextRequest::Extent::head) return {text.take_file().bytes, is_stated ? stated : estimate};
   if (is_stated) text.reserve(stated);
   while (stream.unpack_more(text)) {
   }
-  return text_of(text);
-}
-
-TextFile convert_to_utf8(const TextFile& file, const std::string& encoding, const TextRequest& request) {
-  const std::string& path = file.bytes->path();
-  iconv_t opened = iconv_open("UTF-8", encoding.c_str());
-  if (reinterpret_cast<std::intptr_t>(opened) == -1)
-    throw UserError(fmt::format(R"({}: the encoding "{}" is unknown; "iconv -l" lists the names)", path, encoding));
-  const std::unique_ptr<void, int (*)(iconv_t)> converter{opened, &iconv_close};
-  TextInMemory text{path, request.memory_bytes};
-  text.check_size(file.whole_bytes / (encoding.starts_with("UTF-32") ? 4 : 2));
-  const bool wants_head = request.extent == TextRequest::Extent::head;
-  std::vector<char> in(kTextPieceBytes), out(4 * kTextPieceBytes);
-  std::size_t left = 0;  // bytes of a character that the last piece cut
-  std::uint64_t offset = 0;
-  while (!wants_head || text.view().size() < ByteSource::kHeadBytes) {
-    const std::size_t count = file.bytes->read(offset, std::span{in}.subspan(left));
-    if (count == 0 && (left == 0 || wants_head)) break;
-    offset += count;
-    left += count;
-    char *from = in.data(), *to = out.data();
-    std::size_t room = out.size();
-    const bool has_failed = iconv(converter.get(), &from, &left, &to, &room) == static_cast<std::size_t>(-1);
-    if (has_failed && (errno == EILSEQ || count == 0))
-      throw UserError(fmt::format("{}: byte {} is not text in the encoding {}; save the file as UTF-8", path,
-                                  offset - left + 1, encoding));
-    text.append({out.data(), out.size() - room});
-    std::memmove(in.data(), from, left);
-  }
-  TextFile converted = text_of(text);
-  if (offset > 0 && file.whole_bytes > offset)
-    converted.whole_bytes =
-        static_cast<std::uint64_t>(static_cast<double>(converted.whole_bytes) * static_cast<double>(file.whole_bytes) /
-                                   static_cast<double>(offset));
-  return converted;
+  return text.take_file();
 }
 
 }  // namespace
 
-TableFile open_table_file(const std::string& path, const TextRequest& request) {
+TableFile unpack_table_file(const std::string& path, const TextRequest& request) {
   const bool is_buffered = request.pipes == ByteSource::Pipes::buffer;
   const double memory_bytes = is_buffered && !request.memory_bytes
                                   ? usable_memory_bytes()
@@ -151,7 +110,7 @@ TableFile open_table_file(const std::string& path, const TextRequest& request) {
       TextInMemory text{path, request.memory_bytes};
       if (const std::shared_ptr<const Sheet> sheet = unpack_zip(request, text))
         return {.text = {.bytes = nullptr, .whole_bytes = sheet->text_bytes()}, .sheet = sheet};
-      file = text_of(text);
+      file = text.take_file();
     } else {
       file = unpack_gzip(*file.bytes, request);
     }
@@ -160,12 +119,20 @@ TableFile open_table_file(const std::string& path, const TextRequest& request) {
       refuse_file_kind(path, "an archive with a workbook or another zip archive in it",
                        "unpack it, and name that file");
   }
-  const std::string wide{wide_encoding_of(head)};
-  if (wide.empty()) refuse_binary_file(path, head);
-  if (request.format.encoding) return {.text = convert_to_utf8(file, *request.format.encoding, request)};
-  if (wide.empty()) return {.text = file};
-  note_input(path, fmt::format("its text is read as {}", wide));
-  return {.text = convert_to_utf8(file, wide, request)};
+  refuse_known_binary_format(path, head);
+  return {.text = file};
+}
+
+TableFile open_table_file(const std::string& path, const TextRequest& request) {
+  TableFile file = unpack_table_file(path, request);
+  if (file.sheet != nullptr) return file;
+  const std::string head = first_bytes(*file.text.bytes);
+  std::optional<std::string> encoding = encoding_of_mark(head);
+  if (!encoding) encoding = request.format.encoding;
+  if (!encoding) encoding = encoding_of_declaration(head);
+  if (encoding && name_key(*encoding) != "utf8") file.text = convert_to_utf8(file.text, *encoding, request);
+  refuse_binary_data(path, first_bytes(*file.text.bytes));
+  return file;
 }
 
 TextFile open_text_file(const std::string& path, const TextRequest& request) {
@@ -173,7 +140,7 @@ TextFile open_text_file(const std::string& path, const TextRequest& request) {
   if (file.sheet == nullptr) return file.text;
   TextInMemory csv{path, request.memory_bytes};
   file.sheet->write_csv(csv);
-  return text_of(csv);
+  return csv.take_file();
 }
 
 }  // namespace stakemine::config

@@ -54,6 +54,10 @@ class TextInMemory {
   [[nodiscard]] const std::string& path() const { return path_; }
   [[nodiscard]] std::string_view view() const { return text_; }
   [[nodiscard]] std::string take() { return std::move(text_); }
+  [[nodiscard]] TextFile take_file() {
+    const std::uint64_t size = text_.size();
+    return {std::make_shared<const ByteSource>(path_, take()), size};
+  }
 
  private:
   [[noreturn]] void refuse_memory(std::uint64_t bytes) const {

@@ -61,7 +61,7 @@ bool has_uploads(const config::TableReader& table, const network::TraceColumns& 
   if (!upload) return false;
   if (upload != columns.time && upload != columns.up_at) return true;
   if (config::split_time_of(table, *upload)) return columns.up_at < columns.time;
-  const auto has_date = [&](const auto& row) { return config::seconds_of_date(row[*upload]).has_value(); };
+  const auto has_date = [&](const auto& row) { return config::is_date(row[*upload]); };
   return std::ranges::none_of(table.sample(), has_date);
 }
 
@@ -76,6 +76,11 @@ bool has_only_periods(const config::TableReader& table, const network::TraceColu
   return used.size() == table.header().size();
 }
 
+bool has_labels_or_tasks(const config::TableReader& table) {
+  const auto has = [&](config::ColumnRole role) { return config::column_for(table.header(), role).has_value(); };
+  return has(config::ColumnRole::label) || has(config::ColumnRole::task);
+}
+
 // Returns whether the rows are periods of outages. The names of the columns may not suffice, because logs of jobs also
 // have a "start" and an "end", and lists of nodes an "up" and a "down".
 bool looks_like_periods(const config::TableReader& table, const network::TraceColumns& columns) {
@@ -83,7 +88,7 @@ bool looks_like_periods(const config::TableReader& table, const network::TraceCo
   const std::vector<std::string>& header = table.header();
   const auto has = [&](config::ColumnRole role) { return config::column_for(header, role).has_value(); };
   if (has(down_from) && has(up_at)) return true;
-  if (has(label) || has(task) || has_uploads(table, columns)) return false;
+  if (has_labels_or_tasks(table) || has_uploads(table, columns)) return false;
   const std::string& path = table.path();
   if (config::speaks_of_faults(path.substr(path.rfind('/') + 1))) return true;
   if (config::name_key(header[columns.miner]) == "id" && header.size() > 3) return false;
@@ -94,7 +99,7 @@ bool looks_like_periods(const config::TableReader& table, const network::TraceCo
 // A column with "up" and "down" does not suffice for a trace, because a label may have these values too.
 bool looks_like_trace(const config::TableReader& table) {
   const std::optional<network::TraceColumns> columns = network::find_trace_columns(table);
-  if (!columns) return false;
+  if (!columns) return network::is_log_of_outages(table) && !has_labels_or_tasks(table);
   if (!columns->event) return looks_like_periods(table, *columns);
   const auto has = [&](config::ColumnRole role) { return config::column_for(table.header(), role).has_value(); };
   const bool is_time_split = config::split_time_of(table, columns->time).has_value();
@@ -182,16 +187,18 @@ bool names_stakes(const config::TableReader& table, const std::string& column) {
          std::ranges::any_of(table.header(), speaks_of_chain);
 }
 
-// A log of tasks is likely only if it has durations, starts and ends. Data to learn from may have a "duration" too, but
-// hardly its start and its end as well.
+// A log of tasks is likely only if it has starts and ends, and also durations, exit codes, states or processors. Data
+// to learn from may have a "duration" too, but hardly its start and its end as well.
 KindFit fit_of_tasks(const config::TableReader& table) {
   using enum config::ColumnRole;
   const std::vector<std::string>& header = table.header();
   const std::optional<std::size_t> times = config::usual_column_for(header, task_time);
   const bool has_durations = times && config::name_key(header[*times]) != "time" &&
                              !config::QuantityCells{table, *times, config::Dimension::duration}.sample().empty();
-  const bool has_period = config::column_for(header, task_start) && config::column_for(header, task_end);
-  if (has_durations && has_period) return KindFit::likely;
+  const bool has_period = has_starts_and_ends(table);
+  const bool describes_jobs = config::TaskRowColumns{table}.exit_code || config::task_state_column(table) ||
+                              config::column_for(header, task_cores);
+  if (has_period && (has_durations || describes_jobs)) return KindFit::likely;
   return has_durations || has_period ? KindFit::possible : KindFit::none;
 }
 
@@ -225,15 +232,33 @@ bool looks_like_part_of_matrix(const config::TableReader& table) {
   return common >= 2 || std::ranges::any_of(config::words_of_name(title), tells_of_paths);
 }
 
+bool states_role(const config::TableReader& table, std::string_view roles) {
+  return std::ranges::any_of(config::listed_keys(roles),
+                             [&](std::string_view role) { return table.has_stated_role(role); });
+}
+
+// Returns the kind if a role that the user has stated occurs in no other.
+std::optional<FileKind> kind_of_stated_roles(const config::TableReader& table, const InspectOptions& options) {
+  if (states_role(table, "validator weight")) return FileKind::weights;
+  if (states_role(table, "miner")) return has_weights(table) ? FileKind::weights : FileKind::trace;
+  if (states_role(table, "down_from up_at joined_at left_at event")) return FileKind::trace;
+  if (states_role(table, "from to")) return looks_like_pings(options) ? FileKind::pings : FileKind::links;
+  if (states_role(table, "stake speed gpus count region")) return FileKind::nodes;
+  return std::nullopt;
+}
+
 FileKind sure_kind(const config::TableReader& table, const InspectOptions& options) {
+  if (const std::optional<FileKind> stated = kind_of_stated_roles(table, options)) return *stated;
   if (!config::times_of_headless_sacct(table).empty()) return FileKind::tasks;
   if (config::log_format_of(table.header()) != nullptr &&
       !config::column_for(table.header(), config::ColumnRole::label))
     return FileKind::tasks;
-  if (!options.more_files.empty()) return options.column.empty() ? FileKind::data : FileKind::tasks;
+  const bool states_tasks = states_role(table, "duration start end submit state");
+  if (!options.more_files.empty()) return options.column.empty() && !states_tasks ? FileKind::data : FileKind::tasks;
   if (width_of(table) == 3 && has_weights(table)) return FileKind::weights;
   if (looks_like_trace(table)) return FileKind::trace;
-  if (config::looks_like_edge_list(table) && !has_times_as_ends(table)) {
+  if (states_tasks) return FileKind::tasks;
+  if (config::looks_like_edge_list(table, options.format) && !has_times_as_ends(table)) {
     // A small matrix below a row of IP addresses looks like links without a header.
     const bool may_be_matrix = table.header()[0] == "column_1" && !table.parse(0, table.sample()[0][0]);
     const bool is_matrix = may_be_matrix && looks_like_matrix(table, options.format);
@@ -241,6 +266,7 @@ FileKind sure_kind(const config::TableReader& table, const InspectOptions& optio
   }
   if (looks_like_matrix(table, options.format)) return FileKind::pings;
   if (looks_like_nodes(table) || names_stakes(table, options.column)) return FileKind::nodes;
+  if (states_role(table, "name cores latency rtt bandwidth upload download")) return FileKind::nodes;
   return !options.column.empty() || looks_like_tasks(table) ? FileKind::tasks : FileKind::data;
 }
 

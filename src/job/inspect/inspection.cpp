@@ -6,12 +6,14 @@
 
 #include "core/input_notes.hpp"
 #include "core/input_warnings.hpp"
+#include "core/nearest_name.hpp"
 #include "core/printable.hpp"
 #include "core/text_stream.hpp"
 #include "core/trial_reading.hpp"
 #include "input/graph/graph_file.hpp"
 #include "input/json/json.hpp"
 #include "input/table/json_table.hpp"
+#include "input/table/stated_columns.hpp"
 #include "input/text/cell_text.hpp"
 #include "job/inspect/proposal.hpp"
 #include "learning/data/csv_files_source.hpp"
@@ -305,7 +307,8 @@ Inspection inspect_table_to_learn(const InspectOptions& options) {
 
 Inspection propose_as(FileKind kind, const InspectOptions& options) {
   if (!options.column.empty() && kind != FileKind::tasks && kind != FileKind::nodes && kind != FileKind::pings)
-    throw UserError("--column: is only for tasks, nodes and pings; remove it, or state one of these with --as");
+    throw UserError(
+        "--column: a name alone is only for tasks, nodes and pings; write ROLE=NAME, or state one of these with --as");
   if (!options.more_files.empty() && kind != FileKind::tasks && kind != FileKind::data)
     throw UserError("--as: several files are only for tasks and data; name one file");
   switch (kind) {
@@ -431,6 +434,26 @@ std::optional<std::string> list_of_links(const InspectOptions& options) {
 }
 
 }  // namespace
+
+void state_column(InspectOptions& options, const std::string& text) {
+  const std::size_t equals = text.find('=');
+  const std::string role = text.substr(0, equals);
+  const std::vector<std::string_view> roles = config::role_names();
+  const bool is_role = std::ranges::count(roles, role) > 0;
+  if (equals != std::string::npos && !is_role && !open_head(options.file, options.format).find_column(text))
+    throw UserError(fmt::format(R"(--column: "{}" is no role; expected {})", config::shown_text(role),
+                                quoted_list(roles, roles.size())));
+  if (equals == std::string::npos || !is_role) {
+    if (!options.column.empty()) throw UserError("--column: only one may lack its role; write ROLE=NAME");
+    options.column = text;
+    return;
+  }
+  std::optional<config::Value>& columns = options.format.columns;
+  if (!columns) columns = config::Value::make_object();
+  if (columns->find(role) != nullptr)
+    throw UserError(fmt::format(R"(--column: the role "{}" is given twice; remove one)", role));
+  columns->set(role, text.substr(equals + 1));
+}
 
 Inspection inspect(const InspectOptions& options) {
   if (options.file == "-" && !std::filesystem::exists(options.file))

@@ -40,7 +40,7 @@ bool NodeColumns::is_likely() const {
   const std::size_t columns = table_.header().size();
   if (config::column_for(table_.header(), ColumnRole::label)) return false;
   if (config::names_of_sinfo(table_)) return true;
-  if (is_inventory() && columns <= kSomeColumns) return true;
+  if ((is_inventory() || counts_kinds_of_machines()) && columns <= kSomeColumns) return true;
   if (is_stake_guessed) return name && columns <= (has_addresses_ ? kSomeColumns : 2) && is_stake_plausible_;
   if (lacks_header() && name && !sure_.empty() && columns <= sure_.size() + 2) return true;
   if (has_sure_stake_) return name || columns <= kFewColumns || !quantities.empty() || !ends_with_outcome();
@@ -50,16 +50,23 @@ bool NodeColumns::is_likely() const {
 }
 
 bool NodeColumns::is_inventory() const {
+  if (has_starts_and_ends(table_)) return false;
   if (!has_processors || !name || !config::names_machines(table_, *name) || largest_in(*name) >= 0) return false;
   return has_distinct_texts(*name) || config::repeats_only_partitions(table_, *name);
 }
 
+// An inventory of kinds of machines names each kind in some column.
+bool NodeColumns::counts_kinds_of_machines() const {
+  const bool has_hardware = has_processors || sure_.contains(ColumnRole::speed);
+  if (!counts || !has_hardware || has_starts_and_ends(table_)) return false;
+  for (std::size_t column = 0; column < table_.header().size(); ++column)
+    if (has_texts(column)) return true;
+  return false;
+}
+
 KindFit NodeColumns::fit() const {
-  if (is_inventory() || (has_processors && name && has_distinct_texts(*name))) return KindFit::likely;
-  // An inventory of kinds of machines names each kind in some column.
-  const bool counts_hardware = counts && (has_processors || sure_.contains(ColumnRole::speed));
-  for (std::size_t column = 0; counts_hardware && column < table_.header().size(); ++column)
-    if (has_texts(column)) return KindFit::likely;
+  const bool names_each = has_processors && name && has_distinct_texts(*name) && !has_starts_and_ends(table_);
+  if (is_inventory() || names_each || counts_kinds_of_machines()) return KindFit::likely;
   return has_processors || has_sure_stake_ || !sure_.empty() ? KindFit::possible : KindFit::none;
 }
 
@@ -162,6 +169,7 @@ void NodeColumns::judge_bare_speed() {
   constexpr double kFastestLink_bps = 1e11;
   const auto speed = quantities.find(ColumnRole::speed);
   if (speed == quantities.end() || sure_.contains(ColumnRole::speed) || has_bandwidth()) return;
+  if (table_.has_stated_role("speed")) return;
   const std::size_t column = speed->second;
   const auto is_of_computing = [](const std::string& heading) {
     return config::has_listed_word(heading, "compute flops flop performance cpu cpus gpu gpus cores");
@@ -177,9 +185,11 @@ void NodeColumns::judge_bare_speed() {
   quantities[ColumnRole::bandwidth] = column;
 }
 
-// An inventory of a cluster counts processors. GPUs count only if all machines have some. Cores may have gaps.
+// An inventory of a cluster counts processors. GPUs count only if all machines have some. A few cells may be unclear.
 void NodeColumns::find_processors() {
-  for (const ColumnRole role : {ColumnRole::gpus, ColumnRole::cores})
+  std::array roles{ColumnRole::gpus, ColumnRole::cores};
+  if (table_.has_stated_role("cores") && !table_.has_stated_role("gpus")) std::ranges::reverse(roles);
+  for (const ColumnRole role : roles)
     for (const config::ColumnMatch& match : config::columns_for(table_.header(), role))
       if (!processors && !is_taken(match.column)) try_processors(match, role);
 }
@@ -189,13 +199,18 @@ void NodeColumns::try_processors(const config::ColumnMatch& match, ColumnRole ro
   const bool is_beside_hosts = match.is_usual && name && config::names_machines(table_, *name);
   if (is_beside_hosts && cells.first_unread) has_processors = true;
   if (cells.counted == 0) return;
-  if (role == ColumnRole::gpus && cells.empty > 0) {
-    if (!cells.first_unread) gpus_of_some = match.column;
+  const bool are_most_read = 2 * cells.counted + cells.empty > table_.sample().size();
+  // An empty cell may stand for a machine without GPUs, so cores are preferred to a stand-in.
+  const bool has_cores = config::column_for(table_.header(), ColumnRole::cores).has_value();
+  const bool may_fill_gaps = !has_cores && cells.gaps < cells.counted;
+  const std::size_t without_gpus = may_fill_gaps ? cells.empty - cells.gaps : cells.empty;
+  if (role == ColumnRole::gpus && without_gpus > 0) {
+    gpus_of_some = match.column;
     return;
   }
-  if (2 * cells.counted + cells.empty > table_.sample().size()) has_processors = true;
+  if (are_most_read) has_processors = true;
   if (has_processors && !name && match.column > 0 && has_distinct_texts(0) && !holds_times(table_, 0)) name = 0;
-  if (cells.first_unread) return;
+  if (!are_most_read) return;
   processors = match.column;
   quantities[ColumnRole::speed] = match.column;
   speeds = role == ColumnRole::gpus ? config::SpeedsFrom::gpus : config::SpeedsFrom::cores;
@@ -206,7 +221,8 @@ void NodeColumns::find_counts() {
   const bool is_of_hardware = has_processors || speeds != config::SpeedsFrom::nothing;
   const bool names_hosts = name && config::has_listed_word(table_.header()[*name], "host hostname ip");
   const bool names_kinds = !name || config::has_listed_word(table_.header()[*name], "type model class nodelist");
-  if (!names_kinds && (names_hosts || !is_of_hardware)) return;
+  const bool is_stated = table_.has_stated_role("count");
+  if (!is_stated && !names_kinds && (names_hosts || !is_of_hardware)) return;
   for (const config::ColumnMatch& match : config::columns_of_counts(table_))
     if (!counts && match.is_usual && !is_taken(match.column) && largest_in(match.column) >= 1) counts = match.column;
 }

@@ -65,6 +65,7 @@ class NodeColumns {
   bool is_stake_guessed = false;
 
  private:
+  [[nodiscard]] bool counts_kinds_of_machines() const;
   [[nodiscard]] bool lacks_header() const;
   [[nodiscard]] bool ends_with_outcome() const;
   [[nodiscard]] bool has_bandwidth() const;

@@ -90,11 +90,14 @@ class MinerProposal {
   void choose_rows(const NodeColumns& columns) {
     if (columns.counts) {
       const config::MachineCounts cells{whole_, *columns.counts};
-      if (cells.first_other_than_one && !cells.first_unread) counts_ = columns.counts;
+      if (cells.first_other_than_one) counts_ = columns.counts;
     }
     if (lists_machines_repeatedly(columns)) {
       rows_.distinct = table_.header()[*columns.name];
       add("distinct", *columns.name, *rows_.distinct, "; a machine that has several rows is read once");
+    } else if (lists_deposits(columns)) {
+      rows_.sum_by = table_.header()[*columns.name];
+      add("sum_by", *columns.name, *rows_.sum_by, "; the rows of one name are one miner, with the sum of their stakes");
     }
     if (counts_) {
       rows_.count_column = table_.header()[*counts_];
@@ -102,18 +105,34 @@ class MinerProposal {
     }
   }
 
-  // Returns whether several rows stand for the same machine. They do not if they differ, as measurements and
-  // delegations do, or if they name only a kind of machine.
+  // Returns whether several rows stand for the same machine: one for each partition, or for each time.
   [[nodiscard]] bool lists_machines_repeatedly(const NodeColumns& columns) const {
     if (!columns.name) return false;
-    if (!config::column_of_partitions(table_) && (counts_ || !config::names_machines(table_, *columns.name)))
+    const std::optional<std::size_t> partitions = config::column_of_partitions(table_);
+    if (!partitions && (counts_ || !config::names_machines(table_, *columns.name))) return false;
+    if (config::has_listed_word(table_.header()[*columns.name], "type model class") || has_deposits(columns))
       return false;
-    if (config::has_listed_word(table_.header()[*columns.name], "type model class")) return false;
-    std::set<std::size_t> values = used_;
-    for (const auto& [role, column] : columns.quantities) values.insert(column);
-    for (const auto& column : {columns.stake, counts_})
-      if (column) values.insert(*column);
-    return config::repeats_machines(whole_, *columns.name, values);
+    std::set<std::size_t> occasions;
+    if (partitions) occasions.insert(*partitions);
+    for (std::size_t column = 0; column < table_.header().size(); ++column)
+      if (holds_times(table_, column)) occasions.insert(column);
+    return config::repeats_machines(whole_, *columns.name, occasions);
+  }
+
+  [[nodiscard]] bool has_deposits(const NodeColumns& columns) const {
+    return columns.stake && config::has_listed_word(table_.header()[*columns.stake],
+                                                    "amount deposit deposits deposited delegation delegated");
+  }
+
+  // Returns whether several rows are parts of one stake. Rows that also differ in something else may be snapshots, or
+  // validators with the same name, unless the column speaks of deposits.
+  [[nodiscard]] bool lists_deposits(const NodeColumns& columns) const {
+    if (!columns.name || !columns.stake || counts_ || columns.speeds != config::SpeedsFrom::nothing) return false;
+    std::set<std::size_t> may_differ{*columns.stake};
+    for (std::size_t column = 0; column < table_.header().size(); ++column)
+      if (has_deposits(columns) || config::has_listed_word(table_.header()[column], "delegator nominator tx txhash"))
+        may_differ.insert(column);
+    return config::repeats_names(whole_, *columns.name, may_differ);
   }
 
   // The first column may have the names, even if they repeat too often to be taken for names.
@@ -198,6 +217,14 @@ class MinerProposal {
     return false;
   }
 
+  // Without "missing", a cell such as "2x Xeon" would count as two cores.
+  [[nodiscard]] bool has_unclear_counts(std::size_t column) const {
+    const bool is_of_gpus =
+        config::column_for(std::span{table_.header()}.subspan(column, 1), ColumnRole::gpus).has_value();
+    return config::SampledProcessors{table_, column, is_of_gpus ? ColumnRole::gpus : ColumnRole::cores}
+        .first_unread.has_value();
+  }
+
   [[nodiscard]] config::ColumnOptions options_of(std::size_t column) const {
     return {.path = config::InputFile{table_.path(), table_.path()},
             .column = table_.header()[column],
@@ -205,6 +232,7 @@ class MinerProposal {
             .format = whole_.request.format,
             .where = rows_.where,
             .distinct = rows_.distinct,
+            .sum_by = rows_.sum_by,
             .count_column = rows_.count_column};
   }
 
@@ -233,6 +261,7 @@ class MinerProposal {
     if (column == processors) {  // tell_of_guesses() warns of it.
       options.unit = config::name_key(options.column) == "cpumilli" ? "Mflop/s" : "Gflop/s";
       remark = "; the unit is a guess";
+      if (has_unclear_counts(column)) options.missing = "median";
     } else if (cells.sample_lacks_unit()) {
       const bool is_of_shadow = whole_.request.format.list == "nodes" && options.column.starts_with("bandwidth") &&
                                 quantity.role != ColumnRole::bandwidth;
@@ -311,7 +340,7 @@ Inspection propose_nodes(const InspectOptions& options) {
     config::warn_of_left_out_columns(whole, {}, columns.speeds);
     ask_for_column(table, options, "nodes",
                    "has no column of numbers that is called stake, speed, cores, latency, bandwidth, upload or "
-                   "download, so it needs one for the stakes");
+                   "download, so it needs one for the stakes, or --column ROLE=NAME for another of these");
   }
   config::Value section = section_of_file(options.file, options.format);
   const auto place_column = config::column_for(table.header(), ColumnRole::place);

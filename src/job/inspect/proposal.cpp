@@ -53,7 +53,7 @@ Inspection round_of_example(const std::string& description, const ExampleTask& t
 bool is_date_or_clock(const std::string& text) {
   constexpr std::size_t kLengthOfDay = 10;
   if (config::measured_number(text)) return false;
-  return config::DateEvidence{}.add(text) || config::seconds_of_date(text.substr(0, kLengthOfDay)) ||
+  return config::is_date(text) || config::is_date(text.substr(0, kLengthOfDay)) ||
          (std::ranges::count(text, ':') == 2 && config::seconds_of_parts(text, 1));
 }
 
@@ -88,7 +88,11 @@ config::TableReader open_rows(const InspectOptions& options, std::string_view ro
 std::vector<std::string> command_to_inspect(const InspectOptions& options, std::string_view kind) {
   std::vector<std::string> words{"stakemine", "inspect", options.file};
   words.insert(words.end(), options.more_files.begin(), options.more_files.end());
-  const config::Value section = section_of_file(options.file, options.format);
+  config::TableFormat stated = options.format;
+  if (const std::optional<config::Value> columns = std::exchange(stated.columns, std::nullopt))
+    for (const config::Entry& entry : columns->object())
+      words.insert(words.end(), {"--column", entry.key + "=" + entry.value.string()});
+  const config::Value section = section_of_file(options.file, stated);
   if (const config::Value* const format = section.find("format"))
     for (const config::Entry& entry : format->object())
       words.insert(words.end(), {"--format", entry.key + "=" + config::text_of_value(entry.value)});
@@ -110,6 +114,12 @@ bool holds_times(const config::TableReader& table, std::size_t column) {
   return column == 0 && table.header().size() > 2 && most_cells(0, is_unix_time) && !most_cells(1, is_unix_time);
 }
 
+bool has_starts_and_ends(const config::TableReader& table) {
+  const std::vector<std::string>& header = table.header();
+  return config::column_for(header, config::ColumnRole::task_start) &&
+         config::column_for(header, config::ColumnRole::task_end);
+}
+
 void refuse_times_as_places(const config::TableReader& table) {
   throw UserError(fmt::format(R"({}: has times where places are expected; give each row two columns of places, and )"
                               R"(name them "from" and "to")",
@@ -117,11 +127,11 @@ void refuse_times_as_places(const config::TableReader& table) {
 }
 
 void ask_for_column(const config::TableReader& table, const InspectOptions& options, const std::string& kind,
-                    std::string_view cause, std::optional<std::size_t> likely) {
+                    std::string_view cause, const std::string& choice) {
   constexpr std::size_t kShownColumns = 60;
   const std::vector<std::string_view> names(table.header().begin(), table.header().end());
   std::vector<std::string> words = command_to_inspect(options, kind);
-  words.insert(words.end(), {"--column", likely ? table.header()[*likely] : "NAME"});
+  words.insert(words.end(), {"--column", choice});
   throw UserError(fmt::format("{}: {}; choose one of {}, as in: {}", options.file, cause,
                               printable(quoted_list(names, kShownColumns)), shell_command(words)));
 }

@@ -83,11 +83,12 @@ struct ListedMiners {
 [[nodiscard]] std::vector<std::string> command_to_inspect(const InspectOptions& options, std::string_view kind);
 /// Returns whether a column has points in time, by its name or by its cells. Such a column names no places.
 [[nodiscard]] bool holds_times(const config::TableReader& table, std::size_t column);
+/// Returns whether each row is a period, as in a log of jobs.
+[[nodiscard]] bool has_starts_and_ends(const config::TableReader& table);
 [[noreturn]] void refuse_times_as_places(const config::TableReader& table);
-/// Refuses the file with the cause, its columns, and the command that chooses one.
+/// Refuses the file with the cause, its columns, and the command that chooses one. \param choice for --column.
 [[noreturn]] void ask_for_column(const config::TableReader& table, const InspectOptions& options,
-                                 const std::string& kind, std::string_view cause,
-                                 std::optional<std::size_t> likely = {});
+                                 const std::string& kind, std::string_view cause, const std::string& choice = "NAME");
 /// Appends "path" and "format" to an object.
 [[nodiscard]] config::Value section_of_file(const std::string& path, const config::TableFormat& format,
                                             config::Value section = config::Value::make_object());

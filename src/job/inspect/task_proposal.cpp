@@ -3,6 +3,7 @@
 #include "core/input_notes.hpp"
 #include "core/printable.hpp"
 #include "input/json/json.hpp"
+#include "input/table/column_dates.hpp"
 #include "input/table/column_roles.hpp"
 #include "input/table/log_formats.hpp"
 #include "input/table/slurm_rows.hpp"
@@ -70,15 +71,17 @@ class TaskColumns {
   }
 
   [[nodiscard]] std::optional<double> first_instant(std::size_t column) const {
+    const config::ColumnDates dates{table_, column, column};
     for (const auto& row : table_.sample())
-      if (const auto instant = config::sampled_time(row[column])) return instant;
+      if (const auto instant = dates.sampled_time(row[column])) return instant;
     return std::nullopt;
   }
 
   [[nodiscard]] double usual_instant(std::size_t column) const {
     std::vector<double> instants;
+    const config::ColumnDates dates{table_, column, column};
     for (const auto& row : table_.sample())
-      if (const auto instant = config::sampled_time(row[column])) instants.push_back(*instant);
+      if (const auto instant = dates.sampled_time(row[column])) instants.push_back(*instant);
     return config::median_of(std::move(instants));
   }
 
@@ -98,9 +101,10 @@ class TaskColumns {
   [[nodiscard]] bool dates_contradict(std::size_t column) const {
     constexpr double kMaxRatio = 30;
     if (!ended_ || !began_ || !cells(column).sample_lacks_unit()) return false;
+    const config::ColumnDates dates{table_, *began_, *ended_};
     std::vector<double> ratios;
     for (const auto& row : table_.sample()) {
-      const auto from = config::sampled_time(row[*began_]), to = config::sampled_time(row[*ended_]);
+      const auto from = dates.sampled_time(row[*began_]), to = dates.sampled_time(row[*ended_]);
       const std::optional<double> stated = table_.parse(column, row[column]);
       if (!stated || !from || !to || *from < kMinDate_s || *to <= *from) continue;
       ratios.push_back(*stated /
@@ -191,7 +195,7 @@ class TaskColumns {
     if (named && !ended_)
       cause = fmt::format(R"(column "{}" has cells such as "{}", which are not read as durations)",
                           config::shown_text(table_.header()[*named]), config::shown_text(table_.sample()[0][*named]));
-    ask_for_column(table_, options, "tasks", cause, ended_);
+    ask_for_column(table_, options, "tasks", cause, ended_ ? table_.header()[*ended_] : "NAME");
   }
 
   const config::TableReader& table_;

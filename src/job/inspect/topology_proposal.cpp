@@ -68,6 +68,7 @@ std::optional<ListedMiners> hosts_of(const InspectOptions& options, const networ
                                      const std::vector<std::string>& places) {
   config::TableFormat format = options.format;
   format.list = "nodes";
+  format.columns.reset();  // These are attributes of the links.
   const config::TableReader table = open_head(options.file, format);
   for (std::size_t column = 0; column < table.header().size(); ++column) {
     const auto names_node = [&](const std::vector<std::string>& row, const network::TopologyNode& node) {

@@ -80,6 +80,8 @@ void warn_of_unread_dates(const config::TableReader& table, std::size_t times) {
 
 Inspection propose_trace(const InspectOptions& options) {
   const config::TableReader table{options.file, {.text = {.format = options.format, .column = "down_from"}}};
+  if (network::lacks_only_miners(table))
+    ask_for_column(table, options, "trace", "has periods, but no column is known to name the miners", "miner=NAME");
   const network::TraceColumns columns = network::trace_columns(table);
   network::TraceOutages::Options file{.path = config::InputFile{options.file, options.file},
                                       .format = options.format,

@@ -74,7 +74,7 @@ class MissingTexts {
   };
 
   static std::vector<std::string> clean_and_sorted(std::vector<std::string> texts) {
-    for (std::string& text : texts) text = config::clean_text(text);
+    for (std::string& text : texts) text = std::string{config::trimmed(text)};
     std::ranges::sort(texts);
     return texts;
   }

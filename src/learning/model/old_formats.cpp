@@ -15,7 +15,7 @@ void upgrade(TrainedModel& trained) {
   std::set<std::pair<std::string, std::string>> known;
   for (const Feature& feature : trained.preparation.features) known.emplace(feature.column, feature.text);
   for (Feature& feature : trained.preparation.features)
-    if (std::string clean = config::clean_text(feature.text); known.emplace(feature.column, clean).second)
+    if (std::string clean{config::trimmed(feature.text)}; known.emplace(feature.column, clean).second)
       feature.text = std::move(clean);
 }
 

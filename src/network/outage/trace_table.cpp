@@ -5,13 +5,13 @@
 
 #include "core/input_notes.hpp"
 #include "core/nearest_name.hpp"
+#include "input/table/column_dates.hpp"
 #include "input/table/column_roles.hpp"
 #include "input/table/quantity_cells.hpp"
 #include "input/table/row_filter.hpp"
 #include "input/table/split_time.hpp"
 #include "input/table/trace_words.hpp"
 #include "network/outage/drawn_rows.hpp"
-#include "network/outage/trace_dates.hpp"
 #include "network/outage/trace_times.hpp"
 
 #include <algorithm>
@@ -126,7 +126,7 @@ bool may_name_rows(const config::TableReader& table, std::size_t column) {
 // a length, and "up" a bandwidth.
 std::optional<TraceColumns> as_sessions_or_outages(const config::TableReader& table, TraceColumns columns) {
   std::size_t sessions = 0, outages = 0;
-  const TraceDates dates{table, columns};
+  const config::ColumnDates dates{table, columns.time, columns.up_at};
   for (const auto& row : table.sample())
     if (const auto from = dates.sampled_time(row[columns.time]), until = dates.sampled_time(row[columns.up_at]);
         from && until && from != until)
@@ -154,6 +154,22 @@ std::optional<TraceColumns> columns_of_periods(const config::TableReader& table,
   if (!up) columns.period = TraceColumns::Period::start_and_length;
   if (!up || !first || first->kind != config::TraceWord::Kind::state) return columns;
   return as_sessions_or_outages(table, columns);
+}
+
+bool names_outages(const config::TableReader& table) {
+  const auto has_word = [](std::string_view name) {
+    return config::has_listed_word(name, "outage outages downtime downtimes incident incidents");
+  };
+  const std::string& path = table.path();
+  return has_word(path.substr(path.rfind('/') + 1)) || std::ranges::any_of(table.header(), has_word);
+}
+
+// In a log of outages, a place may fail as a whole.
+std::optional<std::size_t> column_of_failing_places(const config::TableReader& table) {
+  if (!names_outages(table)) return std::nullopt;
+  for (std::size_t column = 0; column < table.header().size(); ++column)
+    if (config::has_listed_word(table.header()[column], "server site")) return column;
+  return config::column_for(table.header(), ColumnRole::place);
 }
 
 // Finds a miner by its name, or else by its index.
@@ -281,7 +297,7 @@ std::vector<TraceRow> read_trace_rows(config::TableReader& table, const TraceCol
       const config::TraceWord word = events.of(table);
       row.is_up = word.is_up;
       row.is_paired = word.kind != config::TraceWord::Kind::state;
-    } else if (!table.text(columns.up_at).empty()) {
+    } else if (const std::string_view end = table.text(columns.up_at); !end.empty() && !config::is_zero_date(end)) {
       row.up_at_s = times.end_s(row.time_s);
     }
     trace.first_s = trace.rows++ == 0 ? row.time_s : std::min(trace.first_s, row.time_s);
@@ -400,7 +416,8 @@ std::optional<TraceColumns> find_trace_columns(const config::TableReader& table)
   if (miner && from && until) return TraceColumns{.miner = *miner, .time = *from, .up_at = *until};
   const std::optional<std::size_t> event = column_of_events(table);
   if (const auto coded = event ? std::nullopt : columns_of_coded_events(table)) return coded;
-  const std::optional<TraceColumns> periods = miner ? columns_of_periods(table, *miner) : std::nullopt;
+  const std::optional<std::size_t> failing = miner ? miner : column_of_failing_places(table);
+  const std::optional<TraceColumns> periods = failing ? columns_of_periods(table, *failing) : std::nullopt;
   if (!event) return periods;
   // Beside periods, "crash" is a cause and "resolved" a status. Only both kinds together are states.
   const auto has = [&, events = *event](bool is_up) {
@@ -412,6 +429,15 @@ std::optional<TraceColumns> find_trace_columns(const config::TableReader& table)
   return periods && !(has(true) && has(false)) ? periods : columns_of_events(table, *event);
 }
 
+bool lacks_only_miners(const config::TableReader& table) {
+  return !find_trace_columns(table) && !config::column_for(table.header(), ColumnRole::miner) &&
+         columns_of_periods(table, 0);
+}
+
+bool is_log_of_outages(const config::TableReader& table) {
+  return names_outages(table) && columns_of_periods(table, 0);
+}
+
 TraceColumns trace_columns(const config::TableReader& table) {
   if (const std::optional<TraceColumns> columns = find_trace_columns(table)) return *columns;
   const auto has = [&](ColumnRole role) { return config::column_for(table.header(), role).has_value(); };
@@ -421,7 +447,8 @@ TraceColumns trace_columns(const config::TableReader& table) {
   }
   throw UserError(fmt::format(
       R"({}:1: is no trace; expected the columns "miner", "down_from" and "up_at", or "time", "miner" and an "event" )"
-      "whose cells say add or remove; its columns are {}",
+      R"(whose cells say add or remove; its columns are {}; give them these roles, as in "format": {{"columns": )"
+      R"({{"miner": "site"}}}} (`inspect` takes --column miner=site))",
       table.path(), quoted_list(std::vector<std::string_view>(table.header().begin(), table.header().end()))));
 }
 

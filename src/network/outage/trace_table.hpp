@@ -27,6 +27,10 @@ struct TraceColumns {
 
 /// Finds the columns by their names. Those of events are also found by their texts and their order.
 [[nodiscard]] std::optional<TraceColumns> find_trace_columns(const config::TableReader& table);
+/// Returns whether the table has starts and ends, but no column that is recognised as that of the miners.
+[[nodiscard]] bool lacks_only_miners(const config::TableReader& table);
+/// Returns whether the table has starts and ends, and its name or that of a column has a word such as "outage".
+[[nodiscard]] bool is_log_of_outages(const config::TableReader& table);
 /// \throws UserError if they are not found.
 [[nodiscard]] TraceColumns trace_columns(const config::TableReader& table);
 

@@ -2,9 +2,9 @@
 /// Reads the times of a trace's current row: of its event, or of the start and the end of its period.
 #pragma once
 
+#include "input/table/column_dates.hpp"
 #include "input/table/quantity_cells.hpp"
 #include "input/table/split_time.hpp"
-#include "network/outage/trace_dates.hpp"
 #include "network/outage/trace_table.hpp"
 
 #include <optional>
@@ -24,7 +24,7 @@ class TraceTimes {
         times_(table, columns.time, config::Dimension::duration, options.unit),
         ends_(table, columns.event ? columns.time : columns.up_at, config::Dimension::duration,
               has_length_with_unit() ? std::nullopt : options.unit),
-        dates_(table, columns) {
+        dates_(table, columns.time, columns.event ? columns.time : columns.up_at) {
     const config::TableFormat format = options.format.value_or(config::TableFormat{});
     if (columns.event || has_length()) {
       const std::optional<config::DayAndClock> halves = config::split_time_of(table, columns.time);
@@ -32,7 +32,7 @@ class TraceTimes {
     } else {
       split_period_ = config::SplitPeriod::open(table, columns.time, columns.up_at, format);
     }
-    if (!are_split()) dates_.settle(table.path(), format);
+    if (!are_split()) dates_.settle(format);
   }
 
   /// Whether dates and times of day stand in columns of their own.
@@ -76,7 +76,7 @@ class TraceTimes {
   const TraceColumns& columns_;
   const TraceOutages::Options& options_;
   config::QuantityCells times_, ends_;
-  TraceDates dates_;
+  config::ColumnDates dates_;
   std::optional<config::SplitTime> split_time_;
   std::optional<config::SplitPeriod> split_period_;
 };

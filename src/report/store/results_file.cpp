@@ -7,6 +7,7 @@
 #include "input/json/quoted.hpp"
 #include "input/table/csv.hpp"
 #include "input/text/cell_text.hpp"
+#include "input/text/code_points.hpp"
 
 #include <fstream>
 #include <string>

@@ -44,7 +44,7 @@ experiment::ExperimentConfig Sweep::read_with_changes(const std::vector<config::
   if (make_design_) return make_design_(of_axes);
   config::Value document = base_;
   for (const config::Override& change : of_axes) config::apply_override(document, change);
-  if (config_.has_old_defaults) document = experiment::with_old_defaults(std::move(document));
+  if (config_.has_old_defaults) document = experiment::with_old_defaults(std::move(document), config_.base.path);
   const std::string folder = std::filesystem::path{config_.base.path}.parent_path();
 
   // The places of a network (regions, or nodes of a graph) must follow if a group of miners or validators is resized.
@@ -55,7 +55,8 @@ experiment::ExperimentConfig Sweep::read_with_changes(const std::vector<config::
   const bool must_adapt_places = has_places && experiment::resizes_only_groups(of_axes);
   const auto read = [&] {
     if (!must_adapt_places) return experiment::read_config_value(document, config_.base.path, folder);
-    const config::Value base = config_.has_old_defaults ? experiment::with_old_defaults(base_) : base_;
+    const config::Value base =
+        config_.has_old_defaults ? experiment::with_old_defaults(base_, config_.base.path) : base_;
     return experiment::read_config_text(config::to_json(base), config_.base.path, folder, of_axes);
   };
   experiment::ExperimentConfig made = read();

@@ -5,6 +5,7 @@
 #include "input/table/csv_parts.hpp"
 #include "input/table/table_reader.hpp"
 #include "input/table/table_units.hpp"
+#include "input/text/code_points.hpp"
 #include "system/fuzz/memory_file.hpp"
 #include "system/fuzz/targets.hpp"
 
@@ -20,7 +21,7 @@ void append_texts_of(config::TableReader& table, std::vector<std::string>& texts
   while (table.next())
     for (std::size_t column = 0; column < table.header().size(); ++column) {
       const std::string& text = texts.emplace_back(table.text(column));
-      expect(config::clean_text(text) == text, "a text is clean");
+      expect(config::is_utf8(text) && config::trimmed(text) == text, "a text is clean");
       const auto number = table.number_with_unit(column);
       if (!number) continue;
       expect(std::isfinite(number->number), "a number is finite");

@@ -4,6 +4,7 @@
 
 #include "input/packed_bytes.hpp"
 #include "input/table/table_reader.hpp"
+#include "input/text/code_points.hpp"
 #include "system/fuzz/memory_file.hpp"
 #include "system/fuzz/targets.hpp"
 
@@ -29,7 +30,7 @@ std::string workbook_of_lines(std::string_view text) {
 
 void check_cell(const config::TableReader& table, std::size_t column) {
   const std::string_view text = table.text(column);
-  expect(config::clean_text(text) == text, "a text is clean");
+  expect(config::is_utf8(text) && config::trimmed(text) == text, "a text is clean");
   const auto number = table.number_with_unit(column);
   expect(!number || std::isfinite(number->number), "a number is finite");
   if (table.type(column) != config::CellType::number) return;

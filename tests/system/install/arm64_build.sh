@@ -12,7 +12,8 @@ folder=$(realpath "$1")
 shift
 system=$folder/system
 libraries=(
-  libboost-dev libtbb-dev nlohmann-json3-dev libfmt-dev libxxhash-dev libcli11-dev zlib1g-dev libminizip-dev libexpat1-dev
+  libboost-dev libtbb-dev nlohmann-json3-dev libfmt-dev libxxhash-dev libcli11-dev zlib1g-dev libutf8proc-dev
+  libminizip-dev libexpat1-dev
   libgtest-dev libgmock-dev
 )
 # shellcheck source=tools/build_jobs

@@ -331,5 +331,35 @@ TEST_F(BadInput, AllErrorsOfAFileAtOnce) {
   EXPECT_THAT(lines[2], HasSubstr(":4: /miners/0/count:"));
 }
 
+TEST_F(BadInput, AWrongKeyHidesNoOtherMistake) {
+  const std::string config = folder_.write("config.json", R"({"rounds": 1, "sede": 1, "stop_wen": "nothing > 1",
+      "task": {"type": "synthetic", "shards": -1}, "miners": [{"count": 3}], "protocol": {"deadline": "1 min"},
+      "faults": {"churn": [{"type": "exponential", "up": "1 h", "down": "1 s", "groups": ["absent"]}]}})");
+  const std::string errors = run_program({"validate", config}).err;
+  for (const char* const part : {"/sede: unknown", "/task/shards: -1", "no group \"absent\"", "no column \"nothing\""})
+    EXPECT_THAT(errors, HasSubstr(part));
+}
+
+TEST_F(BadInput, AWrongKeyHidesNoMistakeInTheData) {
+  (void)folder_.write("rows.csv", "x,label\n1,a\nnone,b\n");
+  const std::string config = folder_.write("config.json", R"({"rounds": 1, "sede": 1, "miners": [{"count": 1}], "task":
+      {"type": "learning", "data": {"type": "csv", "path": "rows.csv", "label": "label"}}})");
+  EXPECT_THAT(run_program({"validate", config}).err, HasSubstr("rows.csv:3: column \"x\""));
+}
+
+TEST_F(BadInput, AKeyThatIsLeftOutCausesNoFurtherError) {
+  const std::string config = folder_.write("config.json", R"({"rounds": 1, "task": "synthetic", "miners": [{"count": 3}],
+      "protocol": {"deadline": "5 m"}, "faults": {"loss": {"rate": 0.1}}})");
+  EXPECT_EQ(run_program({"validate", config}).error_lines().size(), 1U);
+}
+
+TEST_F(BadInput, KeysOfOtherSectionsNameTheirPlace) {
+  const std::string config = folder_.write("config.json", R"({"rounds": 1, "task": "synthetic",
+      "miners": [{"count": 3, "jitter": "5 ms"}], "network": {"gateways": {"count": 5}}})");
+  const std::string errors = run_program({"validate", config}).err;
+  EXPECT_THAT(errors, HasSubstr(R"(it is set in "/network/link/jitter")"));
+  EXPECT_THAT(errors, HasSubstr(R"("exchange": {"type": "tree", "aggregators": 5)"));
+}
+
 }  // namespace
 }  // namespace stakemine::test::bad_input_test

@@ -7,7 +7,7 @@ set(environment "STAKEMINE_PROGRAM=$<TARGET_FILE:stakemine>")
 foreach(name IN ITEMS file_forms learning limits random_tables grouped_rows nodes topology suspicious_tables kinds
                       refusals columns random_forms defaults tasks published_formats hospitals warnings spellings
                       patient_privacy comments nested_json inventories resized_traces guessed_configs allocation
-                      machines logs)
+                      machines logs encodings dates roles repeated_rows)
   add_test(NAME Tables.${name} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
   set_tests_properties(Tables.${name} PROPERTIES TIMEOUT 300 ENVIRONMENT "${environment}")
 endforeach()

@@ -56,7 +56,9 @@ def sheet_xml(rows, merged=(), more=""):
     return f"<worksheet><sheetData>{cells}{more}</sheetData><mergeCells>{ranges}</mergeCells></worksheet>"
 
 
-def write_workbook(path, *sheets, formats=(), texts="", settings="", book="xl/workbook.xml", folder="", rename=str):
+def write_workbook(
+    path, *sheets, formats=(), built_in=(), texts="", settings="", book="xl/workbook.xml", folder="", rename=str
+):
     """`sheets` are XML or lists of rows. Links to them begin with `folder`, and `rename` changes all file names."""
 
     def links(targets):
@@ -67,7 +69,7 @@ def write_workbook(path, *sheets, formats=(), texts="", settings="", book="xl/wo
 
     home, name = posixpath.split(book)
     codes = "".join(f'<numFmt numFmtId="{164 + i}" formatCode={quoteattr(code)}/>' for i, code in enumerate(formats))
-    styles = "".join(f'<xf numFmtId="{number}"/>' for number in [0, *range(164, 164 + len(formats))])
+    styles = "".join(f'<xf numFmtId="{number}"/>' for number in [0, *range(164, 164 + len(formats)), *built_in])
     parts = [
         *(("worksheet", sheet if isinstance(sheet, str) else sheet_xml(sheet)) for sheet in sheets),
         ("sharedStrings", f"<sst>{texts}</sst>"),

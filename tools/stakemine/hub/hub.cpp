@@ -256,7 +256,7 @@ Response Hub::config_of(const std::string& run) const {
     if (file->bytes() > kMostBytes) return error_response(413, kTooLarge);
     config = config::parse_json(file->text(), "config");
     if (experiment::has_old_defaults(root_ / run / "config.json"))
-      config = experiment::with_old_defaults(std::move(config));
+      config = experiment::with_old_defaults(std::move(config), root_ / run / "config.json");
     if (file->bytes() > kMostBodyBytes) {
       omit_defaults_of_groups(config);
       if (!fits_in_request(config)) return error_response(413, kTooLarge);
