@@ -232,6 +232,7 @@ class RandomForm {
     const std::uint64_t encoding = random_.below(4);
     bytes = text_;
     if (encoding == 0) bytes = test::in_latin_1(text_);
+    if (encoding == 0) format.encoding = "windows-1252";
     if (encoding == 1) bytes = test::in_utf_16(text_);
     if (encoding == 2) bytes.insert(0, "\uFEFF");
     if (flip()) bytes = test::gzipped(bytes);
@@ -239,6 +240,7 @@ class RandomForm {
 
   Texts table;
   std::string bytes;
+  TableFormat format;
 
  private:
   bool flip() { return random_.below(2) == 0; }
@@ -273,7 +275,8 @@ class RandomForm {
 TEST_F(Tables, ARandomTableInARandomFormReadsBackAsItself) {
   for (std::uint64_t seed = 0; seed < 400; ++seed) {
     const RandomForm form{seed};
-    ASSERT_EQ(read(form.bytes, {.column = seed % 2 == 0 ? "" : "größe 1"}), form.table) << "seed " << seed;
+    ASSERT_EQ(read(form.bytes, {.format = form.format, .column = seed % 2 == 0 ? "" : "größe 1"}), form.table)
+        << "seed " << seed;
     ASSERT_EQ(input.notes().find("warning"), std::string::npos) << "seed " << seed << ": " << input.notes();
   }
 }

@@ -128,6 +128,7 @@ TEST_F(CsvPreparation, ReportsAColumnOfProblemsInOneLineAndReadsToTheEnd) {
 TEST_F(CsvPreparation, ReadsWindows1252) {
   CsvSource::Options options;
   options.text_columns = {"größe"};
+  options.format = {.encoding = "windows-1252"};
   const Dataset data = load(
       "gr\xF6\xDF"
       "e,y\n\x80,m\xFC"

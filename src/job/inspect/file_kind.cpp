@@ -187,8 +187,8 @@ bool names_stakes(const config::TableReader& table, const std::string& column) {
          std::ranges::any_of(table.header(), speaks_of_chain);
 }
 
-// A log of tasks is likely only if it has starts and ends, and also durations, exit codes, states or processors. Data
-// to learn from may have a "duration" too, but hardly its start and its end as well.
+// A log of tasks is likely only if it has starts and ends, and either nothing else, or durations, exit codes, states or
+// processors. Data to learn from may have a "duration" too, but hardly its start and its end as well.
 KindFit fit_of_tasks(const config::TableReader& table) {
   using enum config::ColumnRole;
   const std::vector<std::string>& header = table.header();
@@ -198,7 +198,7 @@ KindFit fit_of_tasks(const config::TableReader& table) {
   const bool has_period = has_starts_and_ends(table);
   const bool describes_jobs = config::TaskRowColumns{table}.exit_code || config::task_state_column(table) ||
                               config::column_for(header, task_cores);
-  if (has_period && (has_durations || describes_jobs)) return KindFit::likely;
+  if (has_period && (has_durations || describes_jobs || width_of(table) == 2)) return KindFit::likely;
   return has_durations || has_period ? KindFit::possible : KindFit::none;
 }
 

@@ -55,10 +55,11 @@ bool NodeColumns::is_inventory() const {
   return has_distinct_texts(*name) || config::repeats_only_partitions(table_, *name);
 }
 
-// An inventory of kinds of machines names each kind in some column.
+// An inventory of kinds of machines names each kind in some column, or counts their processors.
 bool NodeColumns::counts_kinds_of_machines() const {
   const bool has_hardware = has_processors || sure_.contains(ColumnRole::speed);
   if (!counts || !has_hardware || has_starts_and_ends(table_)) return false;
+  if (processors) return true;
   for (std::size_t column = 0; column < table_.header().size(); ++column)
     if (has_texts(column)) return true;
   return false;

@@ -14,6 +14,7 @@
 #include "report/text/wording.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <numeric>
 
 #include <fmt/core.h>
@@ -54,6 +55,7 @@ class TaskColumns {
     return cells(time).sample_lacks_unit() ? std::nullopt : std::optional<std::string>{"s"};
   }
   [[nodiscard]] std::string likely_unit() const {
+    if (start && may_count_days(time)) return "d";
     return std::string{start ? guessed_unit_of_times(usual_instant(time), 0) : "s"};
   }
 
@@ -83,6 +85,13 @@ class TaskColumns {
     for (const auto& row : table_.sample())
       if (const auto instant = dates.sampled_time(row[column])) instants.push_back(*instant);
     return config::median_of(std::move(instants));
+  }
+
+  // A spreadsheet stores the dates of this century as such numbers of days, with the time as their fraction.
+  [[nodiscard]] bool may_count_days(std::size_t column) const {
+    constexpr double kDayOf2000 = 36'526, kDayOf2100 = 73'051;
+    const double usual = usual_instant(column);
+    return usual >= kDayOf2000 && usual < kDayOf2100 && usual != std::floor(usual);
   }
 
   [[nodiscard]] Column instants_for(ColumnRole role) const {
@@ -195,6 +204,9 @@ class TaskColumns {
     if (named && !ended_)
       cause = fmt::format(R"(column "{}" has cells such as "{}", which are not read as durations)",
                           config::shown_text(table_.header()[*named]), config::shown_text(table_.sample()[0][*named]));
+    if (ended_ && may_count_days(*ended_))
+      cause = fmt::format(R"(its ends, such as "{}", have no unit, and may be the days of a spreadsheet)",
+                          config::shown_text(table_.sample()[0][*ended_]));
     ask_for_column(table_, options, "tasks", cause, ended_ ? table_.header()[*ended_] : "NAME");
   }
 

@@ -53,6 +53,11 @@ class Spellings(Logs):
                     self.assertAlmostEqual(self.round_s("lengths.csv", 3), 31)
                     self.assertAlmostEqual(self.round_s("ends.csv", 3), 31)
 
+    def test_the_days_of_a_spreadsheet_are_named(self):
+        write_csv("a.csv", [("task", "start", "end"), ("a", 46095.25, 46095.5), ("b", 46095.5, 46095.625)])
+        self.assertIn("may be the days of a spreadsheet", self.command("inspect", "a.csv", status=2).stderr)
+        self.assertIn("They take 9 h together", self.inspect("a.csv", "--column", "end")[1])
+
     def test_a_day_that_does_not_exist_is_refused(self):
         rows = [("a", "2026-02-28 09:00", "2026-02-28 10:00"), ("b", "2026-02-28 09:00", "2026-02-31 09:00")]
         write_csv("a.csv", [("task", "start", "end"), *rows])

@@ -72,13 +72,13 @@ class Names(Case):
     def test_repeated_names_get_a_warning_with_their_counts(self):
         rows = "".join(f"2026-03-01 10:{i // 3:02}:00,{'abc'[i % 3]},{10 + i}\n" for i in range(180))
         config, said = self.run_file("timestamp,host,rtt_ms\n" + rows)
-        self.assertRegex(said, "warning: a.csv: 180 rows have only 3 names.* keep one row")
+        self.assertRegex(said, "warning: a.csv: 180 rows have only 3 names.* keep only its first row")
         self.assertEqual(self.run_config(config).stderr.count("180 rows have only 3 names"), 1)
 
     def test_all_rows_count_but_empty_names_do_not(self):
-        rows = "name,stake\n,1\n,1\n" + "".join(f"n{i},1\n" for i in range(3000))
+        rows = "name,stake,uid\n,1,a\n,1,b\n" + "".join(f"n{i},1,{i}\n" for i in range(3000))
         self.assertNotIn("rows have only", self.run_file(rows)[1])
-        self.assertIn("3001 rows have only 3000 names", self.run_file(rows + "n7,1\n")[1])
+        self.assertIn("3001 rows have only 3000 names", self.run_file(rows + "n7,1,c\n")[1])
 
     def test_a_run_counts_the_rows_that_it_takes(self):
         Path("a.csv").write_text("name,stake,day\na,1,mon\nb,2,mon\na,3,tue\nb,4,tue\n")
@@ -184,8 +184,9 @@ class Kinds(Case):
 
     def test_a_kind_that_cannot_be_read_is_neither_proposed_nor_named(self):
         rows = [[f"host{i}", 4, age, outcome] for i, (_, age, _, outcome) in enumerate(patients(3000))]
+        rows = [[name, 100, *rest] for name, *rest in rows]
         rows[-1][1] = "4 to 8"
-        _, said = self.inspect(write_csv("a.csv", [["name", "cores", "age", "health"], *rows]))
+        _, said = self.inspect(write_csv("a.csv", [["name", "nic_mbps", "cores", "age", "health"], *rows]))
         self.assertIn("taken for data", said)
         self.assertEqual(self.other_commands(said), [])
 

@@ -37,7 +37,7 @@ class RepeatedMachines(MachineCase):
             "Mon Mar 02 10:00:00 2026\n" + SINFO,
             "PARTITION|HOSTNAMES|CPUS\na|n01|32\nb|n01|32\na|n02|64\nb|n02|64\nb|n03|128\n",
             "hostname,queue,cores\nn01,a,32\nn01,b,32\nn02,a,64\nn02,b,64\nn03,a,128\n",
-            "host,cores\nn01,32\nn01,32\nn02,64\nn03,128\n",
+            "host,cores,date\nn01,32,2026-03-01\nn01,32,2026-03-02\nn02,64,2026-03-01\nn03,128,2026-03-01\n",
         ):
             with self.subTest(text[:30]):
                 _, said = self.run_file(text)
@@ -47,7 +47,8 @@ class RepeatedMachines(MachineCase):
                 self.assertNotIn("rows have only", said)
 
     def test_repeats_beyond_the_sample_are_found(self):
-        self.run_file("host,cores\n" + "".join(f"n{i % 1500},{1 + i % 1500 % 7}\n" for i in range(3000)))
+        rows = "".join(f"n{i % 1500},q{i // 1500},{1 + i % 1500 % 7}\n" for i in range(3000))
+        self.run_file("host,queue,cores\n" + rows)
         self.assertEqual(self.summary()["miners"], 1500)
 
     def test_other_repeats_stay_and_get_a_warning(self):
@@ -123,7 +124,7 @@ class Counts(MachineCase):
     def test_illegal_counts_are_refused(self):
         for cell, cause in (
             ("2.5", 'a.csv:2: column "n": "2.5" is not legal'),
-            ("", '"" is not legal'),
+            ("many", '"many" is not legal'),
             ("-1", '"-1" is not legal'),
             ("0", "add up to 0"),
             ("1e12", "more than 10000000 nodes"),
@@ -164,7 +165,7 @@ class LeftOutColumns(MachineCase):
             ("host,stake,cpu", "a,1,3.2GHz b,2,2.4GHz", "cpu", "speed", "3.2GHz"),
             ("host,stake,cpus", "a,1,2xEPYC b,2,1xEPYC", "cpus", "speed", "2xEPYC"),
             ("host,cores,gpu", "a,4,A100 b,8,H100", "gpu", "speed", "A100"),
-            ("host,cores,gpus", "a,4,2 b,8,4xA100+2xV100", "gpus", "speed", "4xA100+2xV100"),
+            ("host,cores,gpus", "a,4,2 b,8,4xA100+T4", "gpus", "speed", "4xA100+T4"),
             ("host,cores,speed", "a,4,fast b,8,slow", "speed", "speed", "fast"),
             ("host,stake,gpu_model", "a,1,A100 b,2,T4", "gpu_model", "speed", "A100"),
             ("host,cores,nic", "a,4,10Gbps b,8,2x25GbE c,8,fast", "nic", "bandwidth", "2x25GbE"),

@@ -58,6 +58,12 @@ class Guesses(Case):
             self.digest(f"start_time,end_time,{name},nodes,cpus\n" + JOBS)
             self.assertIn("They take 3 h together", self.said)
 
+    def test_a_table_needs_no_column_of_names(self):
+        self.digest("start,end\n2025-03-01 10:00,2025-03-01 12:00\n2025-03-02 09:00,2025-03-02 10:00\n")
+        self.assertIn("They take 3 h together", self.said)
+        self.digest("count,cores\n3,16\n2,4\n")
+        self.assertEqual(self.summary()["miners"], 5)
+
 
 class StatedRoles(Case):
     def test_a_stated_column_gives_the_result_of_a_named_one(self):

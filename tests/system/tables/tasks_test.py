@@ -271,7 +271,7 @@ class OtherTables(Replayed):
             ("name,ID\na,1\nb,2\n", "--column NAME"),
             ("JobID|State|ExitCode\n1|FAILED|1:0\n", "sacct -X -P -o JobID,Elapsed"),
             ("task,start,end\na,0,500\nb,500,900\n", "--column end"),
-            ("task,start,end\na,01/02/2025 10:00,01/02/2025 11:00\n", "write them like 2024-03-31"),
+            ("task,start,end\na,2025年2月1日 10:00,2025年2月1日 11:00\n", "write them like 2024-03-31"),
             ("task,seconds\n", "has no rows"),
             ("frame,seconds\n1,\n2,\n", 'column "seconds"'),
             ('task,seconds\n"a,5\n', "never closed"),

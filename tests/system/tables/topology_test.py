@@ -25,7 +25,8 @@ class Topologies(InFolder):
             for encoding, end in (("utf-8-sig", "\n"), ("utf-16", "\r\n"), ("cp1252", "\r")):
                 with self.subTest(file=sample.name, encoding=encoding):
                     Path("net").write_text(sample.read_text(), encoding=encoding, newline=end)
-                    self.run_config(self.inspect("net")[0], "--set=/network/tcp=false")
+                    stated = ["--format=encoding=cp1252"] if encoding == "cp1252" else []
+                    self.run_config(self.inspect("net", *stated)[0], "--set=/network/tcp=false")
                     self.assertEqual(column_of("run/miners.csv", "place"), ["capital", "port [é]", "island"])
                     # Nine degrees of the equator are 1,000.754 km. The model needs 2 s each way at 40 Mbit/s.
                     self.assertAlmostEqual(column_of("run/miners.csv", "path_latency_s", float)[2], 0.008003772, 9)
