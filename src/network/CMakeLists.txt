@@ -12,7 +12,7 @@ stakemine_module(NAME network
     tree/tree_forwarding.cpp water_filling.cpp message_queue.cpp
   SETUP_SOURCES
     exchange_pattern.cpp faults_config.cpp full_mesh.cpp graph.cpp network_model.cpp outage.cpp outage/exponential.cpp
-    outage/lifetime.cpp outage/shifted_outages.cpp outage/trace.cpp outage/trace_table.cpp
+    outage/lifetime.cpp outage/shifted_outages.cpp outage/trace.cpp outage/trace_columns.cpp outage/trace_table.cpp
     outage/weibull.cpp outage/window.cpp
     readers/pair_table.cpp placing.cpp platform.cpp
     readers/region_matrix.cpp regions.cpp star.cpp tree/tree.cpp

@@ -4,6 +4,7 @@
 #include "stakemine/core/digest.hpp"
 
 #include "core/input_notes.hpp"
+#include "input/table/dates.hpp"
 #include "input/table/processor_count.hpp"
 #include "input/table/quantity_cells.hpp"
 #include "input/table/row_filter.hpp"
@@ -186,11 +187,12 @@ std::optional<std::size_t> column_of_partitions(const TableReader& table) {
   return std::nullopt;
 }
 
-bool repeats_only_partitions(const TableReader& table, std::size_t names) {
+bool repeats_only_occasions(const TableReader& table, std::size_t names) {
   const std::optional<std::size_t> partitions = column_of_partitions(table);
   std::map<std::string, std::vector<std::string>> first_rows;
   for (std::vector<std::string> row : table.sample()) {
     if (partitions) row[*partitions].clear();
+    std::ranges::replace_if(row, is_date, std::string{});
     if (first_rows.try_emplace(row[names], row).first->second != row) return false;
   }
   return true;

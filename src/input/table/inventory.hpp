@@ -39,8 +39,8 @@ struct SampledProcessors {
 [[nodiscard]] bool names_machines(const TableReader& table, std::size_t column);
 /// Finds the column of partitions or queues. A scheduler lists a machine once for each of them.
 [[nodiscard]] std::optional<std::size_t> column_of_partitions(const TableReader& table);
-/// Returns whether the sampled rows with the same name differ in nothing but their partition.
-[[nodiscard]] bool repeats_only_partitions(const TableReader& table, std::size_t names);
+/// Returns whether the sampled rows with the same name differ in nothing but their partition and their dates.
+[[nodiscard]] bool repeats_only_occasions(const TableReader& table, std::size_t names);
 
 /// Returns whether some name has several rows, and any two rows of a name differ in one of the `occasions`, and in no
 /// other column. \param occasions the columns of partitions and of times.

@@ -120,6 +120,8 @@ class QuantityReader {
   double value() {
     constexpr double kStakeLimit = 0x1p62;
     const bool is_unanswered = unanswered_ && unanswered_->is_in_row();
+    if (stakers_ && cells_.value().value_or(0) < 0)
+      throw table_.error(column_, "is negative, and only deposits are added up; subtract withdrawals in the file");
     if (options_.missing && (is_unanswered || cells_.is_missing(cell_.range))) {
       gaps_.add(table_.line());
       return std::nan("");

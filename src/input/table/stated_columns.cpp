@@ -80,8 +80,7 @@ RolesOfColumns roles_of_columns(const std::string& path, const std::vector<std::
 
 std::string name_for_role(const std::string& written, const NamedRole& named) {
   if (!named.role) return std::string{named.name};
-  const bool is_round_trip = named.role == ColumnRole::latency && is_name_of_round_trip(written);
-  const std::string_view name = is_round_trip ? "rtt" : named.name;
+  const std::string_view name = named.name;
   const Dimension dimension = dimension_of(*named.role);
   // After the role's own word, the end of a name such as "wait_min" is certainly a unit.
   const std::vector<std::string> words = words_of_name(written);

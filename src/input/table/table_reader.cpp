@@ -107,6 +107,10 @@ TableReader::TableReader(Opened opened)
 TableReader::TableReader(const TableReader& whole, const CsvPart& part)
     : layout_(whole.layout_), records_(whole.records_, part), is_plain_(whole.is_plain_) {}
 
+const std::vector<std::string>& TableReader::written_header() const {
+  return layout_->written_names;
+}
+
 TableSeparator TableReader::separator() const {
   return layout_->separator;
 }

@@ -61,6 +61,8 @@ class TableReader {
   [[nodiscard]] const std::string& path() const noexcept { return records_.path(); }
   [[nodiscard]] const CsvReader& records() const noexcept { return records_; }
   [[nodiscard]] const std::vector<std::string>& header() const noexcept { return records_.header(); }
+  /// The header before TableFormat::columns has renamed some of its columns.
+  [[nodiscard]] const std::vector<std::string>& written_header() const;
   [[nodiscard]] TableSeparator separator() const;
   /// Whether the table has decimal commas and no decimal points.
   [[nodiscard]] bool has_decimal_comma() const;

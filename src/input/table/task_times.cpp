@@ -123,8 +123,9 @@ class TaskRows {
   }
 
   [[nodiscard]] bool has_never_run() const {
-    const bool took_no_time = table_.text(start_).find_first_of("123456789") == std::string_view::npos;
-    if (!took_no_time) return false;
+    const bool is_zero = table_.text(start_).find_first_of("123456789") == std::string_view::npos;
+    const bool ends_at_once = start_ != column_ && table_.text(start_) == table_.text(column_);
+    if (!is_zero && !ends_at_once) return false;
     if (is_in_state({"cancel", "deadline", "revoked", "bootfail"})) return true;
     return columns_.is_of_slurm && began_ && is_unknown_time(table_.text(*began_));
   }

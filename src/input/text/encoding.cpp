@@ -91,8 +91,9 @@ void expect_utf8(const std::string& path, std::string_view text, std::uint64_t f
   const std::string_view valid = text.substr(0, length_of_utf8(text));
   if (valid.size() == text.size()) return;
   throw UserError(
-      fmt::format("{}:{}: is not UTF-8; save the file as UTF-8, or state its encoding; for a Western Excel, {}", path,
-                  first_line + line_ends_in(valid), how_to_state_encoding("windows-1252")));
+      fmt::format("{}:{}: is not UTF-8; save the file as UTF-8, or state its encoding, such as windows-1250, "
+                  "windows-1251 or CP932; for a Western Excel, {}",
+                  path, first_line + line_ends_in(valid), how_to_state_encoding("windows-1252")));
 }
 
 std::string how_to_state_encoding(std::string_view encoding) {

@@ -52,7 +52,7 @@ bool NodeColumns::is_likely() const {
 bool NodeColumns::is_inventory() const {
   if (has_starts_and_ends(table_)) return false;
   if (!has_processors || !name || !config::names_machines(table_, *name) || largest_in(*name) >= 0) return false;
-  return has_distinct_texts(*name) || config::repeats_only_partitions(table_, *name);
+  return has_distinct_texts(*name) || config::repeats_only_occasions(table_, *name);
 }
 
 // An inventory of kinds of machines names each kind in some column, or counts their processors.

@@ -95,9 +95,11 @@ class MinerProposal {
     if (lists_machines_repeatedly(columns)) {
       rows_.distinct = table_.header()[*columns.name];
       add("distinct", *columns.name, *rows_.distinct, "; a machine that has several rows is read once");
+      warn_of_times("one machine", R"(if each row is a device, remove "distinct")");
     } else if (lists_deposits(columns)) {
       rows_.sum_by = table_.header()[*columns.name];
       add("sum_by", *columns.name, *rows_.sum_by, "; the rows of one name are one miner, with the sum of their stakes");
+      warn_of_times("deposits, and added up", R"(if they are snapshots, replace "sum_by" by a "where" for one time)");
     }
     if (counts_) {
       rows_.count_column = table_.header()[*counts_];
@@ -112,27 +114,51 @@ class MinerProposal {
     if (!partitions && (counts_ || !config::names_machines(table_, *columns.name))) return false;
     if (config::has_listed_word(table_.header()[*columns.name], "type model class") || has_deposits(columns))
       return false;
-    std::set<std::size_t> occasions;
+    std::set<std::size_t> occasions = columns_of_times();
     if (partitions) occasions.insert(*partitions);
-    for (std::size_t column = 0; column < table_.header().size(); ++column)
-      if (holds_times(table_, column)) occasions.insert(column);
     return config::repeats_machines(whole_, *columns.name, occasions);
   }
 
   [[nodiscard]] bool has_deposits(const NodeColumns& columns) const {
-    return columns.stake && config::has_listed_word(table_.header()[*columns.stake],
-                                                    "amount deposit deposits deposited delegation delegated");
+    if (!columns.stake) return false;
+    const std::string& name = table_.header()[*columns.stake];
+    return config::has_listed_word(name, "amount deposit deposits deposited delegation delegated") &&
+           !config::has_listed_word(name, "stake staked balance total");
   }
 
-  // Returns whether several rows are parts of one stake. Rows that also differ in something else may be snapshots, or
-  // validators with the same name, unless the column speaks of deposits.
+  // A date of purchase describes the machine, and not the row.
+  [[nodiscard]] std::set<std::size_t> columns_of_times() const {
+    std::set<std::size_t> times;
+    for (std::size_t column = 0; column < table_.header().size(); ++column) {
+      const bool is_of_machine =
+          config::has_listed_word(table_.header()[column], "purchase purchased bought installed");
+      if (!is_of_machine && holds_times(table_, column)) times.insert(column);
+    }
+    return times;
+  }
+
+  // Returns whether several rows are parts of one stake. They may differ in who has paid, and deposits also in when.
+  // Rows that differ in anything else may be snapshots, withdrawals, other tokens, or validators with the same name.
   [[nodiscard]] bool lists_deposits(const NodeColumns& columns) const {
     if (!columns.name || !columns.stake || counts_ || columns.speeds != config::SpeedsFrom::nothing) return false;
-    std::set<std::size_t> may_differ{*columns.stake};
-    for (std::size_t column = 0; column < table_.header().size(); ++column)
-      if (has_deposits(columns) || config::has_listed_word(table_.header()[column], "delegator nominator tx txhash"))
-        may_differ.insert(column);
+    std::set<std::size_t> may_differ = has_deposits(columns) ? columns_of_times() : std::set<std::size_t>{};
+    may_differ.insert(*columns.stake);
+    for (std::size_t column = 0; column < table_.header().size(); ++column) {
+      const std::string& name = table_.header()[column];
+      if (config::has_listed_word(name, "snapshot")) return false;
+      const bool names_payment = config::has_listed_word(name, "delegator nominator depositor tx txhash transaction");
+      const bool numbers_deposits = has_deposits(columns) && config::has_listed_word(name, "id hash index block slot");
+      if (names_payment || numbers_deposits) may_differ.insert(column);
+    }
     return config::repeats_names(whole_, *columns.name, may_differ);
+  }
+
+  // Rows with different times can be read in two ways, so the choice gets a warning.
+  void warn_of_times(std::string_view reading, std::string_view remedy) const {
+    const std::set<std::size_t> times = columns_of_times();
+    if (times.empty()) return;
+    warn_of_input(table_.path(), fmt::format(R"(rows with one name and another "{}" are taken for {}; {})",
+                                             config::shown_text(table_.header()[*times.begin()]), reading, remedy));
   }
 
   // The first column may have the names, even if they repeat too often to be taken for names.
@@ -335,7 +361,8 @@ Inspection propose_nodes(const InspectOptions& options) {
   const config::TableReader table = open_rows(options, "node");
   const config::WholeTable whole{table, {.format = options.format, .column = options.column}};
   const NodeColumns columns{table, options.column};
-  const bool lists_machines = columns.has_processors || columns.counts || config::names_of_sinfo(table);
+  const bool lists_machines =
+      columns.has_processors || columns.counts || config::names_of_sinfo(table) || table.has_stated_role("name");
   if (!columns.stake && columns.quantities.empty() && !lists_machines) {
     config::warn_of_left_out_columns(whole, {}, columns.speeds);
     ask_for_column(table, options, "nodes",

@@ -129,7 +129,7 @@ void refuse_times_as_places(const config::TableReader& table) {
 void ask_for_column(const config::TableReader& table, const InspectOptions& options, const std::string& kind,
                     std::string_view cause, const std::string& choice) {
   constexpr std::size_t kShownColumns = 60;
-  const std::vector<std::string_view> names(table.header().begin(), table.header().end());
+  const std::vector<std::string_view> names(table.written_header().begin(), table.written_header().end());
   std::vector<std::string> words = command_to_inspect(options, kind);
   words.insert(words.end(), {"--column", choice});
   throw UserError(fmt::format("{}: {}; choose one of {}, as in: {}", options.file, cause,

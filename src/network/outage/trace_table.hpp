@@ -34,6 +34,9 @@ struct TraceColumns {
 /// \throws UserError if they are not found.
 [[nodiscard]] TraceColumns trace_columns(const config::TableReader& table);
 
+/// Returns whether an "id" never repeats, so that it may name the outages instead of the machines.
+[[nodiscard]] bool may_name_rows(const config::TableReader& table, std::size_t column);
+
 struct TracedOutage {
   std::uint64_t node = 0, line = 0;
   Outage outage{};

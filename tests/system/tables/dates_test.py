@@ -69,6 +69,11 @@ class Spellings(Logs):
         self.assertAlmostEqual(self.round_s("a.csv", 1), 60)
         self.assertIn("rows without a time are left out: line 3", self.said)
 
+    def test_a_cancelled_job_that_ends_at_its_start_is_no_task(self):
+        start = "2026-01-01 10:00"
+        rows = [("a", start, "2026-01-01 10:10", "COMPLETED"), ("b", start, start, "CANCELLED")]
+        self.assertIn("with 1 task", self.inspect(write_csv("a.csv", [("job", "start", "end", "state"), *rows]))[1])
+
     def test_jobs_that_never_ran_are_no_tasks(self):
         done = "".join(f"{job}|00:10:00|COMPLETED|2026-03-14T09:00:00\n" for job in (1, 2, 3))
         states = ("DEADLINE", "REVOKED", "BOOT_FAIL", "NODE_FAIL")

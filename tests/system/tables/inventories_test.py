@@ -184,9 +184,9 @@ class Kinds(Case):
 
     def test_a_kind_that_cannot_be_read_is_neither_proposed_nor_named(self):
         rows = [[f"host{i}", 4, age, outcome] for i, (_, age, _, outcome) in enumerate(patients(3000))]
-        rows = [[name, 100, *rest] for name, *rest in rows]
+        rows = [[name, 10, *rest] for name, *rest in rows]
         rows[-1][1] = "4 to 8"
-        _, said = self.inspect(write_csv("a.csv", [["name", "nic_mbps", "cores", "age", "health"], *rows]))
+        _, said = self.inspect(write_csv("a.csv", [["name", "delay", "cores", "age", "health"], *rows]))
         self.assertIn("taken for data", said)
         self.assertEqual(self.other_commands(said), [])
 

@@ -24,6 +24,7 @@ class Machines(Case):
             ("gpu_index", 0, 1),
             ("ip", "10.0.0.1", "10.0.0.2"),
             ("serial", "A17", "A18"),
+            ("purchase_date", "2024-03-01", "2025-06-01"),
             ("cluster", "east", "west"),
             ("gpu_name", "A100", "A100"),
         ):
@@ -81,6 +82,21 @@ class Deposits(Case):
                 text = f"moniker,{other},tokens\nalder,{first},30\nalder,{second},40\n"
                 self.assertEqual(self.values("stake", text), [30, 40])
                 self.assertIn('add up its stakes with "sum_by"', self.said)
+
+    def test_snapshots_withdrawals_and_other_tokens_are_not_added(self):
+        for header, first, second in (
+            ("epoch,staker,staked_amount", 1, 2),
+            ("snapshot_date,staker,amount", "2026-01-01", "2026-01-02"),
+            ("type,staker,amount", "deposit", "withdraw"),
+            ("token,staker,amount", "ETH", "USDC"),
+        ):
+            with self.subTest(header):
+                self.assertEqual(self.values("stake", f"{header}\n{first},alder,30\n{second},alder,20\n"), [30, 20])
+                self.assertIn("2 rows have only 1 name", self.said)
+
+    def test_a_negative_amount_is_refused(self):
+        Path("a.csv").write_text("staker,amount\nalder,100\nbirch,5\nalder,-80\n")
+        self.assertIn('a.csv:4: column "amount": is negative', self.command("inspect", "a.csv", status=2).stderr)
 
     def test_other_values_come_from_the_first_row_after_the_filters(self):
         rows = "a,1,t1,ok,10 ms\nb,2,t2,ok,20 ms\na,4,t3,ok,30 ms\na,4,t3,ok,30 ms\nb,8,t4,failed,1 ms\n,16,t5,ok,5 ms\n"

@@ -85,6 +85,19 @@ class StatedRoles(Case):
         self.assertEqual(column_of("run/miners.csv", "name"), ["x", "y"])
         self.assertEqual(column_of("run/miners.csv", "latency_s", float), [0.01, 0.02])
 
+    def test_the_role_says_whether_a_time_is_halved(self):
+        self.digest("name,ping\na,10 ms\nb,20 ms\n", "--column", "latency=ping")
+        self.assertEqual(column_of("run/miners.csv", "latency_s", float), [0.01, 0.02])
+
+    def test_names_alone_give_a_miner_for_each_row(self):
+        self.digest("hostname,index,name\nn1,0,A100\nn1,1,A100\n", "--column", "name=hostname")
+        self.assertEqual(column_of("run/miners.csv", "name"), ["n1", "n1"])
+
+    def test_unknown_events_are_quoted(self):
+        Path("a.csv").write_text("kiedy,kto,co\n10,a,awaria\n70,a,naprawa\n")
+        done = self.command("inspect", "a.csv", "--column=miner=kto", "--column=time=kiedy", "--column=event=co", status=2)
+        self.assertIn('column "co" has the event "awaria"', done.stderr)
+
     def test_attributes_of_a_graph_and_keys_of_json_take_roles(self):
         graph = 'graph [ node [ id 0 ] node [ id 1 ] edge [ source 0 target 1 {} "5 Mbit/s" ] ]'
         expected = self.digest(graph.format("bandwidth"), name="a.gml")
