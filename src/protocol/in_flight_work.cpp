@@ -266,6 +266,7 @@ void InFlightWork::add_to_path(MinerIndex miner, VirtualTime arrived, VirtualTim
   const VirtualTime departure = std::max(own.reached, own.open.times.done);
   parts_.path.add_assignment({.miner = miner,
                               .has_arrived = arrived != kNever,
+                              .holds_author = owed_.holds_author(miner),
                               .tag = own.tag,
                               .shards = own.shards,
                               .bytes = parts_.workload.assignment_bytes(own.shards),

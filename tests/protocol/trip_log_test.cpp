@@ -9,9 +9,10 @@ namespace stakemine::protocol::trip_log_test {
 namespace {
 
 auto members_of(const RoundTrip& trip) {
-  return std::tuple{trip.miner, trip.has_arrived,    trip.tag,  trip.shards.first, trip.shards.count,
-                    trip.bytes, trip.response_bytes, trip.sent, trip.departed,     trip.reached,
-                    trip.ready, trip.held,           trip.done, trip.returned,     trip.ended};
+  return std::tuple{trip.miner,        trip.has_arrived,  trip.holds_author, trip.tag,
+                    trip.shards.first, trip.shards.count, trip.bytes,        trip.response_bytes,
+                    trip.sent,         trip.departed,     trip.reached,      trip.ready,
+                    trip.held,         trip.done,         trip.returned,     trip.ended};
 }
 
 TEST(TripLog, ReturnsEachTripAsItWasAdded) {
@@ -23,6 +24,7 @@ TEST(TripLog, ReturnsEachTripAsItWasAdded) {
     const auto time = [&] { return index % 200 == 7 ? kNever : VirtualTime{Duration{number()}}; };
     trips.push_back({index,
                      index != 3,
+                     index % 3 == 0,
                      number(),
                      {number(), 1},
                      number(),

@@ -52,8 +52,9 @@ struct Timeline {
   std::vector<Lane> lanes{};  ///< at most 40, the largest stake first; empty without SimulateOptions::records_lanes
   /// Says whether the lanes show the share of busy cores. It follows from the config, so checkpoints do not save it.
   bool is_per_core = false;
+  std::uint64_t awaited = 0;  ///< the miners that the round waited for, with or without a lane; 0 without lanes
 
-  void serialize(Archive& archive) { archive(round, duration_s, rows, arrivals_s, asked, arrived, lanes); }
+  void serialize(Archive& archive) { archive(round, duration_s, rows, arrivals_s, asked, arrived, lanes, awaited); }
 };
 
 }  // namespace stakemine::experiment

@@ -16,18 +16,27 @@ namespace stakemine::experiment {
 /// Seconds for each of protocol::kWaitColumns.
 using WaitTimes = std::array<double, protocol::kWaitColumns.size()>;
 
+/// A miner's own part of the time of a cause.
+struct AwaitedMiner {
+  MinerIndex miner = 0;
+  double time_s = 0;
+};
+
 /// One reason for waiting, in a round or in a whole run.
 struct WaitCause {
   std::string name;  ///< such as "slow_miner"; docs/network/slow-rounds.md lists them
   double time_s = 0;
   double share = 0;        ///< of the time of the round or run
-  bool has_miner = false;  ///< whether one miner is behind most of this time, by a fault or as a straggler
+  bool has_miner = false;  ///< whether one miner alone is behind all of this time, by a fault or as a straggler
   MinerIndex miner = 0;
   std::string link{};  ///< of "shared_link", if one link is behind most of this time
-  /// For "slow_miner" and "much_work", these give the miner's speed and work as multiples of the mean of all miners.
+  /// For "slow_miner" and "much_work" with one miner, these give its speed and work as multiples of the mean.
   /// If speeds follow stake, they are multiples of what its own stake promises.
   std::optional<double> relative_speed{}, relative_work{};
-  std::string cut_off{};  ///< of "partition", if one is behind most of this time: its groups and places
+  std::string cut_off{};               ///< of "partition", if one is behind most of this time: its groups and places
+  std::vector<AwaitedMiner> miners{};  ///< at most five, the longest first; empty if no miner is to blame
+  std::uint64_t other_miners = 0;      ///< that have a part of this time, but are not listed
+  double others_s = 0;                 ///< their time
 };
 
 /// The first of the longest rounds.

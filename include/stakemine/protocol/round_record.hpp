@@ -15,6 +15,7 @@
 #include <array>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -49,6 +50,26 @@ struct WaitPart {
   double miner_s = 0;                 ///< the time of that miner
 
   void serialize(Archive& archive) { archive(time_s, miner, miner_s); }
+};
+
+/// Says why a miner has got an assignment.
+enum class WorkPurpose : std::uint8_t {
+  work,   ///< a first attempt
+  retry,  ///< an earlier attempt has failed
+  check,  ///< a copy for verification; in asynchronous mode, only if the author of the update has had to stop for it
+};
+
+/// The part of a critical path that has one kind, one miner and one reason.
+struct WaitShare {
+  WaitKind kind = WaitKind::coordinator;
+  std::optional<MinerIndex> miner{};  ///< absent if the time is no miner's
+  WorkPurpose purpose = WorkPurpose::work;
+  WorkOutcome missing = WorkOutcome::lost;  ///< of a timeout, like `cut`; see RoundWaits
+  std::optional<std::uint32_t> cut{};
+  double time_s = 0;
+  double work_flop = 0;  ///< of the first attempts whose computing this is
+
+  void serialize(Archive& archive) { archive(kind, miner, purpose, missing, cut, time_s, work_flop); }
 };
 
 /// The critical path of a round: a row of waits.csv. Its times add up to the round's `duration_s`.
@@ -193,6 +214,8 @@ class RoundObserver {
   /// Asynchronous runs: an assignment has ended, and its whole time is divided like a critical path. Its wait for the
   /// end of a round counts as `coordinator`.
   virtual void assignment_divided(const RoundWaits&) {}
+  /// Precedes each call of the two functions above, with the shares of its waits. They are valid during this call.
+  virtual void path_divided(std::span<const WaitShare>) {}
 };
 
 }  // namespace stakemine::protocol

@@ -268,16 +268,25 @@ void add_wait_figures(FigureTable& table) {
                           {"hub_s", "wait for the coordinator's link", seconds, lower, plain, flatters_run,
                            "That link's part of `shared_link_s`."},
                       });
-  table.add("waits/causes/*/",
-            {
-                {"time_s", "time of a cause", seconds, lower, plain, flatters_run, "The longest cause is first."},
-                {"share", "share of a cause", share, neither, steady, no_gain, "Of the whole time."},
-                {"miner", "miner of a cause", count, neither, plain, no_gain, "If one is behind most of its time."},
-                {"relative_speed", "relative speed", number, neither, plain, no_gain,
-                 "That miner's speed, divided by the mean."},
-                {"relative_work", "relative work", number, neither, plain, no_gain,
-                 "Its work in a round, divided by the mean."},
-            });
+  table.add(
+      "waits/causes/*/",
+      {
+          {"time_s", "time of a cause", seconds, lower, plain, flatters_run, "The longest cause is first."},
+          {"share", "share of a cause", share, neither, steady, no_gain, "Of the whole time."},
+          {"miner", "miner of a cause", count, neither, plain, no_gain, "If one alone is behind all of its time."},
+          {"relative_speed", "relative speed", number, neither, plain, no_gain,
+           "The speed of its only miner, divided by the mean."},
+          {"relative_work", "relative work", number, neither, plain, no_gain,
+           "Its work in a round, divided by the mean."},
+          {"miners/*/miner", "awaited miner", count, neither, plain, no_gain,
+           "One of the five miners with the most time in the cause."},
+          {"miners/*/time_s", "time of an awaited miner", seconds, lower, plain, flatters_run,
+           "Its own part of the cause's time."},
+          {"other_miners", "other miners of a cause", count, neither, plain, no_gain,
+           "Those that `miners` does not list."},
+          {"others_s", "time of the other miners", seconds, lower, plain, flatters_run,
+           "Their part of the cause's time."},
+      });
   table.add("waits/slowest/",
             {
                 {"round", "slowest round", count, neither, plain, no_gain, "The first of the longest rounds."},
@@ -293,7 +302,8 @@ void add_wait_figures(FigureTable& table) {
                 .whose = "in the slowest round",
                 .remark = "for what made it slower",
                 .is_of_round = true},
-               {"time_s", "share", "miner", "relative_speed", "relative_work"});
+               {"time_s", "share", "miner", "relative_speed", "relative_work", "miners/*/miner", "miners/*/time_s",
+                "other_miners", "others_s"});
 }
 
 }  // namespace

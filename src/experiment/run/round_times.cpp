@@ -65,9 +65,19 @@ void RoundTimes::request_ended(const protocol::EndedRequest& request) {
   request_.arrived.assign(request.responses.arrivals.begin(), request.responses.arrivals.end());
 }
 
+void RoundTimes::path_divided(std::span<const protocol::WaitShare> shares) {
+  path_.assign(shares.begin(), shares.end());
+  if (!config_.protocol.is_asynchronous()) return;
+  // Nobody waits for a particular asynchronous update. So only faults, and checks that stop others, blame a miner.
+  for (protocol::WaitShare& share : path_) {
+    const bool is_fault = share.kind == protocol::WaitKind::paused || share.kind == protocol::WaitKind::timeout;
+    if (!is_fault && share.purpose != protocol::WorkPurpose::check) share.miner.reset();
+  }
+}
+
 void RoundTimes::round_finished(const protocol::RoundRecord& record) {
   static const protocol::MetricId kDuration{"duration_s"};
-  waits_.add(record.waits, record.metrics[kDuration].value_or(0));
+  waits_.add(record.waits, record.metrics[kDuration].value_or(0), path_);
   if (waits_.slowest_round == record.round) {
     timeline_.reset();
     if (request_.round == record.round) make_timeline(record.waits);
@@ -77,7 +87,7 @@ void RoundTimes::round_finished(const protocol::RoundRecord& record) {
 }
 
 void RoundTimes::add_lanes(const protocol::RoundRecord& record) {
-  std::vector<Lane> lanes = lanes_->lanes(record, outages_);
+  auto [lanes, awaited] = lanes_->lanes(record, path_, outages_);
   if (lanes.empty()) return;
   if (!timeline_) {
     timeline_.emplace().round = record.round;
@@ -86,6 +96,7 @@ void RoundTimes::add_lanes(const protocol::RoundRecord& record) {
     timeline_->arrived = static_cast<std::uint64_t>(record["results"].value_or(0));
   }
   timeline_->lanes = std::move(lanes);
+  timeline_->awaited = awaited;
 }
 
 void RoundTimes::serialize(Archive& archive) {

@@ -26,7 +26,8 @@ class RoundTimes final : public protocol::WorkObserver, public protocol::RoundOb
   void request_ended(const protocol::EndedRequest& request) override;
   /// Asynchronous runs have no such statistics.
   void work_ended(const protocol::EndedWork&) override {}
-  void assignment_divided(const protocol::RoundWaits& waits) override { assignments_.add_assignment(waits); }
+  void path_divided(std::span<const protocol::WaitShare> shares) override;
+  void assignment_divided(const protocol::RoundWaits& waits) override { assignments_.add(waits, 0, path_); }
   void round_finished(const protocol::RoundRecord& record) override;
   void serialize(Archive& archive) override;
 
@@ -64,6 +65,7 @@ class RoundTimes final : public protocol::WorkObserver, public protocol::RoundOb
   RoundTimeReport sums_;
   std::optional<Timeline> timeline_;  // until take(), it has all arrivals, unsorted
   FirstRequest request_;
+  std::vector<protocol::WaitShare> path_;  // of the round or assignment that is reported next
   WaitTotals waits_, assignments_;
 };
 

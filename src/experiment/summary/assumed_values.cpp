@@ -121,9 +121,12 @@ void add_assumed_graph(const network::WholeGraph& graph, std::map<std::string, s
 std::string assumed_time_of_messages(const ExperimentConfig& config, const Summary& summary) {
   if (!summary.waits || !summary.hub || summary.messages == 0) return {};
   const auto model = config.network.make();
-  const auto messages = std::ranges::find(summary.waits->causes, "messages", &WaitCause::name);
-  if (messages == summary.waits->causes.end() || config.protocol.is_asynchronous()) return {};
-  const double one_way_s = messages->time_s / static_cast<double>(2 * summary.rounds);
+  double messages_s = 0;
+  for (const WaitCause& cause : summary.waits->causes)
+    if (cause.name == "messages" || cause.name == "large_transfer") messages_s += cause.time_s;
+  const bool has_slow_link = std::ranges::count(summary.waits->causes, "slow_link", &WaitCause::name) > 0;
+  if (messages_s == 0 || has_slow_link || config.protocol.is_asynchronous()) return {};
+  const double one_way_s = messages_s / static_cast<double>(2 * summary.rounds);
   const double message_bits = 8 * static_cast<double>(summary.bytes) / static_cast<double>(summary.messages);
   if (const auto link = assumed_bandwidth(config, model->link());
       link && link->is_for_all && 2 * message_bits / link->value > one_way_s)

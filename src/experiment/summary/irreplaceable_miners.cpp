@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <numeric>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -30,9 +31,9 @@ const std::vector<double>& uplinks_bps(const MinerTable& miners) {
 // Describes the miner with the most time on the critical path. Returns an empty text unless that miner is slow.
 std::string slowest_checker(const WaitTotals& waits, const Network& network, const MinerTable& miners) {
   const bool is_of_link = waits[WaitSource::messages].time_s > waits[WaitSource::computing].time_s;
-  const auto* const longest = waits[is_of_link ? WaitSource::messages : WaitSource::computing].miners.longest();
-  if (longest == nullptr) return {};
-  const MinerIndex miner = longest->key;
+  const std::optional<MinerIndex> longest = waits[is_of_link ? WaitSource::messages : WaitSource::computing].longest();
+  if (!longest) return {};
+  const MinerIndex miner = *longest;
   const double stake = share_of_column(miners.stake, miner);
   const std::string with_stake = fmt::format("miner {}, which has {:.3g} % of the stake", miner, 100 * stake);
   if (is_of_link) {
@@ -49,7 +50,7 @@ std::string slowest_checker(const WaitTotals& waits, const Network& network, con
 std::string slow_checker(const WaitTotals& waits, const Network& network, const RunResult& result) {
   constexpr double kUsualShare = 2.0 / 3;
   const double share = result.totals["checking_s"].sum.value() / result.summary.virtual_time_s;
-  const double of_miners_s = waits[WaitSource::computing].time_s + waits[WaitSource::messages].time_s;
+  const double of_miners_s = waits[WaitSource::computing].time_s + waits.retry_s + waits[WaitSource::messages].time_s;
   if (share <= kUsualShare || of_miners_s <= kUsualShare * result.summary.virtual_time_s) return {};
   const std::string checker = slowest_checker(waits, network, result.miners);
   if (checker.empty()) return {};
@@ -61,18 +62,18 @@ std::string slow_checker(const WaitTotals& waits, const Network& network, const 
 
 std::string slow_sum(const WaitTotals& waits, const NetworkRun& run, const RunResult& result) {
   constexpr double kNotableShare = 0.25;
-  const auto* const longest = waits[WaitSource::messages].miners.longest();
+  const std::optional<MinerIndex> longest = waits[WaitSource::messages].longest();
   const std::vector<double>& uploads_bps = uplinks_bps(result.miners);
-  if (longest == nullptr || !run.hub || !has_thin_link(uploads_bps, longest->key)) return {};
+  if (!longest || !run.hub || !has_thin_link(uploads_bps, *longest)) return {};
   const double uploads_s = waits.own_uploads_s();
   const double share = uploads_s / result.summary.virtual_time_s;
   // The uploads on the critical path also contain latencies, for which no link is too slow.
-  const bool is_of_bytes = 8 * run.hub->received_bytes / uploads_bps[longest->key] > uploads_s / 2;
+  const bool is_of_bytes = 8 * run.hub->received_bytes / uploads_bps[*longest] > uploads_s / 2;
   if (share < kNotableShare || !is_of_bytes) return {};
   return fmt::format(
       "uploads take {:.0f} % of the time, and the longest wait is for miner {}, which sends its sum over a slow link; "
       "no other miner can send it",
-      100 * share, longest->key);
+      100 * share, *longest);
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include "experiment/tally/lane_bars.hpp"
 
 #include <algorithm>
+#include <map>
 #include <numeric>
 #include <span>
 #include <utility>
@@ -12,7 +13,7 @@
 namespace stakemine::experiment {
 namespace {
 
-constexpr std::size_t kMaxLanes = 40, kLargestLanes = 12, kMaxAwaitedLanes = 8;
+constexpr std::size_t kMaxLanes = 40, kLargestLanes = 12, kMaxAwaitedLanes = protocol::LaneLog::kMaxWatchedMissing;
 
 auto by_descending_stake(const stake::StakeTable& stakes) {
   return [&stakes](MinerIndex a, MinerIndex b) {
@@ -58,22 +59,35 @@ LaneRecorder::LaneRecorder(const ExperimentConfig& config, const protocol::Popul
       log_(population.size(), watched_, largest_logged_batch(config)) {}
 
 // These have a notable part of the critical path, or have ended one of the round's waits.
-std::vector<MinerIndex> LaneRecorder::awaited_miners(const protocol::RoundRecord& round) const {
+std::vector<MinerIndex> LaneRecorder::miners_on_path(const protocol::RoundRecord& round,
+                                                     std::span<const protocol::WaitShare> path) const {
   constexpr double kNotableShare = 0.05;
+  std::map<MinerIndex, double> times_s;
+  for (const protocol::WaitShare& share : path)
+    if (share.miner) times_s[*share.miner] += share.time_s;
   std::vector<MinerIndex> miners;
-  const auto add = [&](std::optional<MinerIndex> miner) {
-    if (miner && miners.size() < kMaxAwaitedLanes && std::ranges::count(miners, *miner) == 0) miners.push_back(*miner);
+  const auto add = [&](MinerIndex miner) {
+    if (std::ranges::count(miners, miner) == 0) miners.push_back(miner);
   };
-  add(round.waits.miner);
-  for (const protocol::WaitPart& part : round.waits.parts)
-    if (part.miner_s >= kNotableShare * round["duration_s"].value_or(0)) add(part.miner);
+  if (round.waits.miner) add(*round.waits.miner);
+  const double notable_s = kNotableShare * round["duration_s"].value_or(0);
+  for (const auto& [miner, time_s] : times_s)
+    if (time_s >= notable_s) add(miner);
   std::ranges::for_each(log_.awaited(), add);
   return miners;
 }
 
-std::vector<MinerIndex> LaneRecorder::shown_miners(const protocol::RoundRecord& round) const {
+std::vector<MinerIndex> LaneRecorder::shown_miners(const protocol::RoundRecord& round,
+                                                   std::span<const MinerIndex> on_path) const {
   constexpr std::size_t kLanesOfWorkers = 8;
-  std::vector<MinerIndex> shown = awaited_miners(round), largest = watched_;
+  std::vector<MinerIndex> shown;
+  for (const std::span<const MinerIndex> awaited : {on_path, log_.missing()}) {
+    for (const MinerIndex miner : awaited) {
+      if (shown.size() == kMaxAwaitedLanes) break;
+      if (std::ranges::count(shown, miner) == 0) shown.push_back(miner);
+    }
+  }
+  std::vector<MinerIndex> largest = watched_;
   largest.resize(std::min(largest.size(), kLargestLanes));
   add_spread(shown, largest, kMaxLanes);
   // If few miners have work, a spread of all might miss every one of them.
@@ -84,19 +98,24 @@ std::vector<MinerIndex> LaneRecorder::shown_miners(const protocol::RoundRecord& 
   return shown;
 }
 
-std::vector<Lane> LaneRecorder::lanes(const protocol::RoundRecord& round, network::Availability* outages) const {
+LaneRecorder::Lanes LaneRecorder::lanes(const protocol::RoundRecord& round, std::span<const protocol::WaitShare> path,
+                                        network::Availability* outages) const {
   const Duration duration = duration_from_seconds(round["duration_s"].value_or(0));
   if (!log_.is_usable() || duration <= Duration{0}) return {};
-  const std::vector<MinerIndex> awaited = awaited_miners(round), shown = shown_miners(round);
+  const std::vector<MinerIndex> on_path = miners_on_path(round, path);
+  const std::vector<MinerIndex> shown = shown_miners(round, on_path);
   auto entries = log_.entries_of(shown);
   LaneBars bars{{log_.round_began(), later(log_.round_began(), duration)}, outages};
   for (const MinerIndex miner : shown)
     bars.add({.miner = miner,
               .stake_share = static_cast<double>(stakes_.units[miner]) / total_stake_,
-              .is_awaited = std::ranges::count(awaited, miner) > 0,
+              .is_awaited = log_.is_missing(miner) || std::ranges::count(on_path, miner) > 0,
               .is_partial = log_.is_partial(miner)},
              std::move(entries[miner]), is_per_core_ ? population_.groups[population_.group[miner]].host.cores : 1);
-  return bars.merged();
+  std::uint64_t awaited = log_.missing().size();
+  for (const MinerIndex miner : on_path)
+    if (!log_.is_missing(miner)) ++awaited;
+  return {.shown = bars.merged(), .awaited = awaited};
 }
 
 }  // namespace stakemine::experiment

@@ -10,6 +10,7 @@
 
 #include "protocol/books/lane_log.hpp"
 
+#include <span>
 #include <vector>
 
 namespace stakemine::experiment {
@@ -21,12 +22,19 @@ class LaneRecorder {
 
   [[nodiscard]] protocol::LaneLog& log() { return log_; }
   [[nodiscard]] bool is_per_core() const { return is_per_core_; }
-  /// The lanes of the round that is in the log. \param outages may be null.
-  [[nodiscard]] std::vector<Lane> lanes(const protocol::RoundRecord& round, network::Availability* outages) const;
+  struct Lanes {
+    std::vector<Lane> shown;
+    std::uint64_t awaited = 0;  ///< as in Timeline
+  };
+  /// The lanes of the round that is in the log. \param path the shares of its waits. \param outages may be null.
+  [[nodiscard]] Lanes lanes(const protocol::RoundRecord& round, std::span<const protocol::WaitShare> path,
+                            network::Availability* outages) const;
 
  private:
-  [[nodiscard]] std::vector<MinerIndex> awaited_miners(const protocol::RoundRecord& round) const;
-  [[nodiscard]] std::vector<MinerIndex> shown_miners(const protocol::RoundRecord& round) const;
+  [[nodiscard]] std::vector<MinerIndex> miners_on_path(const protocol::RoundRecord& round,
+                                                       std::span<const protocol::WaitShare> path) const;
+  [[nodiscard]] std::vector<MinerIndex> shown_miners(const protocol::RoundRecord& round,
+                                                     std::span<const MinerIndex> on_path) const;
 
   const protocol::Population& population_;
   const stake::StakeTable& stakes_;

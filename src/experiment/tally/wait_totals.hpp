@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Adds up the critical paths of any number of rounds, in bounded memory.
+/// Adds up the critical paths of any number of rounds, in memory that grows only with the miners on them.
 #pragma once
 
 #include "stakemine/core/archive.hpp"
@@ -10,6 +10,9 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,7 +22,7 @@ namespace stakemine::experiment {
 /// The name of the coordinator's link in waits.csv.
 inline constexpr std::string_view kHubLink = "hub";
 
-/// Finds the miner or link with the most time, by the algorithm Space-Saving (Metwally, Agrawal and El Abbadi 2005).
+/// Finds the link or cut with the most time, by the algorithm Space-Saving (Metwally, Agrawal and El Abbadi 2005).
 /// With more than kPlaces keys, an entry may lack up to 1 / kPlaces of the total time.
 template <class Key>
 class LongestWaits {
@@ -27,13 +30,12 @@ class LongestWaits {
   struct Entry {
     Key key{};
     double inherited_s = 0;  ///< of the keys that had this entry before
-    double time_s = 0, work_flop = 0, rounds = 0;
-    double straggling_s = 0;  ///< the part of `time_s` in rounds whose straggler it was
+    double time_s = 0;
 
-    void serialize(Archive& archive) { archive(key, inherited_s, time_s, work_flop, rounds, straggling_s); }
+    void serialize(Archive& archive) { archive(key, inherited_s, time_s); }
   };
 
-  Entry& add(const Key& key, double time_s, double work_flop) {
+  void add(const Key& key, double time_s) {
     auto entry = std::ranges::find(entries_, key, &Entry::key);
     if (entry == entries_.end()) {
       if (entries_.size() < kPlaces) entries_.emplace_back();
@@ -42,9 +44,6 @@ class LongestWaits {
       *entry = {.key = key, .inherited_s = entry->inherited_s + entry->time_s};
     }
     entry->time_s += time_s;
-    entry->work_flop += work_flop;
-    ++entry->rounds;
-    return *entry;
   }
   void scale(double factor) {
     for (Entry& entry : entries_) entry.time_s *= factor;
@@ -55,10 +54,6 @@ class LongestWaits {
         std::ranges::find_if(entries_, [&](const Entry& candidate) { return 2 * candidate.time_s > total_s; });
     return entry == entries_.end() ? nullptr : &*entry;
   }
-  /// The entry with the most time; null if there is none.
-  [[nodiscard]] const Entry* longest() const {
-    return entries_.empty() ? nullptr : &*std::ranges::max_element(entries_, {}, &Entry::time_s);
-  }
   void serialize(Archive& archive) { archive(entries_); }
 
  private:
@@ -68,7 +63,7 @@ class LongestWaits {
 
 /// The times of waits.csv, divided by what a user would have to change.
 enum class WaitSource : std::uint8_t {
-  computing,
+  computing,  ///< without retries
   messages,
   pause,
   crash,
@@ -80,17 +75,32 @@ enum class WaitSource : std::uint8_t {
   votes,
   server_pause,  ///< of a leader or an aggregator, like the next one
   server_failure,
-  cut  ///< a partition, or an outage of the hub
+  cut,  ///< a partition, or an outage of the hub
+  retry
 };
-inline constexpr std::array<std::string_view, 13> kWaitSourceNames{
+inline constexpr std::array<std::string_view, 14> kWaitSourceNames{
     "computing", "messages",    "pause", "crash",        "loss",           "shared_link", "queue",
-    "absence",   "coordinator", "votes", "server_pause", "server_failure", "partition"};
+    "absence",   "coordinator", "votes", "server_pause", "server_failure", "partition",   "retry"};
+
+/// One miner's own part of the time of a source.
+struct MinerWaits {
+  double time_s = 0;
+  double check_s = 0;       ///< the part of `time_s` for checks
+  double straggling_s = 0;  ///< the part of `time_s` in rounds whose straggler it was
+  double work_flop = 0;     ///< of its first attempts on the critical path
+  double rounds = 0;        ///< in which it has such time
+  Round last_round = 0;     ///< of those
+
+  void serialize(Archive& archive) { archive(time_s, check_s, straggling_s, work_flop, rounds, last_round); }
+};
 
 struct WaitTotals {
   struct OfSource {
     double time_s = 0;
-    LongestWaits<MinerIndex> miners;
+    std::map<MinerIndex, MinerWaits> miners;
 
+    /// The miner with the most time; absent if there is none.
+    [[nodiscard]] std::optional<MinerIndex> longest() const;
     void serialize(Archive& archive) { archive(time_s, miners); }
   };
 
@@ -104,13 +114,14 @@ struct WaitTotals {
   Round slowest_round = 0;
   double slowest_s = 0;
   protocol::RoundWaits slowest;
+  std::vector<protocol::WaitShare> slowest_shares;
 
-  /// Adds the next round.
-  void add(const protocol::RoundWaits& waits, double duration_s);
-  /// Adds an asynchronous assignment. Nobody waits for it, so only its faults belong to its miner.
-  void add_assignment(protocol::RoundWaits waits);
-  /// Scales the totals of assignments to the time of these rounds. The time without any miner stays as it is.
+  /// Adds the next round, or an asynchronous assignment. Without its shares, `sources` and `cuts` are incomplete.
+  void add(const protocol::RoundWaits& waits, double duration_s, std::span<const protocol::WaitShare> shares = {});
+  /// Scales the totals of assignments to the time of these rounds. The time without any miner stays as it is. Among the
+  /// sources, so does the time of the checks that have stopped other miners.
   [[nodiscard]] WaitTotals in_proportions_of(WaitTotals assignments) const;
+  [[nodiscard]] OfSource& operator[](WaitSource source) { return sources.at(static_cast<std::size_t>(source)); }
   [[nodiscard]] const OfSource& operator[](WaitSource source) const {
     return sources.at(static_cast<std::size_t>(source));
   }

@@ -44,6 +44,11 @@ class OwedWork {
   /// miners whose backlog has shrunk.
   [[nodiscard]] std::vector<MinerIndex> draw_checkers(const CheckerPool& pool);
   [[nodiscard]] bool has_full_backlog(MinerIndex miner) const { return checks_.has_full_backlog(miner); }
+  /// Whether the miner checks an update whose author has a full backlog.
+  [[nodiscard]] bool holds_author(MinerIndex checker) const {
+    const WorkPiece* const piece = given_.empty() ? nullptr : of(checker);
+    return piece != nullptr && !piece->copies.empty() && has_full_backlog(piece->author());
+  }
   /// All updates that still wait for copies.
   [[nodiscard]] std::vector<WorkPiece::Copy*> held_copies();
 

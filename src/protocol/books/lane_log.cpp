@@ -10,12 +10,27 @@
 namespace stakemine::protocol {
 
 LaneLog::LaneLog(MinerIndex miners, std::vector<MinerIndex> watched, std::size_t largest_batch)
-    : watched_(std::move(watched)), always_watched_(watched_.size()), largest_batch_(largest_batch), watch_(miners) {
+    : watched_(std::move(watched)),
+      always_watched_(watched_.size()),
+      largest_batch_(largest_batch),
+      watch_(miners),
+      is_missing_(miners) {
   for (const MinerIndex miner : watched_) watch_[miner] = Watch::whole_round;
 }
 
 void LaneLog::note_awaited(MinerIndex miner) {
   awaited_.push_back(miner);
+  watch(miner);
+}
+
+void LaneLog::note_missing(MinerIndex miner) {
+  if (is_missing_[miner]) return;
+  is_missing_[miner] = true;
+  missing_.push_back(miner);
+  if (missing_.size() <= kMaxWatchedMissing) watch(miner);
+}
+
+void LaneLog::watch(MinerIndex miner) {
   if (watch_[miner] != Watch::none) return;
   // If no record has been dropped yet, the log still has all earlier ones of this miner.
   watch_[miner] = has_dropped_ ? Watch::rest_of_round : Watch::whole_round;
@@ -30,7 +45,6 @@ std::vector<std::size_t> LaneLog::begin_batch(const Assignments& assignments) {
     return all;
   }
   // The request is large, so keep only the assignments of the watched miners.
-  has_dropped_ = true;
   std::vector<std::size_t> wanted;
   for (const MinerIndex miner : watched_) {
     const auto found = std::ranges::lower_bound(assignments.actor, actor_of(miner));
@@ -40,10 +54,18 @@ std::vector<std::size_t> LaneLog::begin_batch(const Assignments& assignments) {
   return wanted;
 }
 
+void LaneLog::end_batch() {
+  // A miner has one assignment in a batch. So one that began to be watched during the batch has lost no record in it.
+  if (!takes_all_) has_dropped_ = true;
+  takes_all_ = true;
+  has_quorum_ = false;
+}
+
 void LaneLog::add(const RoundState& round, const AssignmentRecord& record) {
   // Note the failures of all miners, so that entries_of() can recognise the retries of their shards.
   const bool has_failed = record.arrived == kNever && record.outcome != WorkOutcome::not_needed;
   if (has_failed) failures_.push_back({record.shards, record.ended});
+  if (has_failed && !has_quorum_) note_missing(record.miner);
   const bool is_kept = takes_all_ || watch_[record.miner] != Watch::none;
   if (!is_kept) return;
   if (takes_all_) has_unwatched_ = true;
@@ -125,7 +147,7 @@ std::map<MinerIndex, std::vector<LaneLog::Entry>> LaneLog::entries_of(std::span<
 }
 
 void LaneLog::clear() {
-  // Stop watching the miners that note_awaited() has added.
+  // Stop watching the miners that watch() has added.
   while (watched_.size() > always_watched_) {
     watch_[watched_.back()] = Watch::none;
     watched_.pop_back();
@@ -136,6 +158,9 @@ void LaneLog::clear() {
   revisions_.clear();
   failures_.clear();
   awaited_.clear();
+  for (const MinerIndex miner : missing_) is_missing_[miner] = false;
+  missing_.clear();
+  has_quorum_ = false;
   refused_.clear();
   has_dropped_ = false;
   has_unwatched_ = false;

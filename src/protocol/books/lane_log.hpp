@@ -25,6 +25,9 @@ class LaneLog {
     Purpose purpose = Purpose::work;
   };
 
+  /// Of the miners whose updates are missing, the log watches only so many, and counts the others.
+  static constexpr std::size_t kMaxWatchedMissing = 20;
+
   /// \param watched lists the miners that are watched in every round.
   /// \param largest_batch is the size of the largest request whose assignments are all kept.
   LaneLog(MinerIndex miners, std::vector<MinerIndex> watched, std::size_t largest_batch);
@@ -34,9 +37,11 @@ class LaneLog {
   // During a round:
   /// Records that the round has waited for this miner, and watches the miner for the rest of the round.
   void note_awaited(MinerIndex miner);
+  /// The request of the next batch has ended with its quorum, so it has not waited for its missing updates.
+  void note_quorum() { has_quorum_ = true; }
   /// Starts the records of one request. Returns the indices of the assignments to add() before end_batch().
   [[nodiscard]] std::vector<std::size_t> begin_batch(const Assignments& assignments);
-  void end_batch() { takes_all_ = true; }
+  void end_batch();
   void add(const RoundState& round, const AssignmentRecord& record);
   /// Adds the transfer of a sum, outside any batch.
   void add_sum(const RoundState& round, const AssignmentRecord& record);
@@ -50,6 +55,9 @@ class LaneLog {
   [[nodiscard]] bool is_usable() const { return !newer_.empty() && oldest_.size() < kMaxOldestEntries; }
   [[nodiscard]] VirtualTime round_began() const { return round_began_; }
   [[nodiscard]] std::span<const MinerIndex> awaited() const { return awaited_; }
+  /// The miners for whose updates the coordinator has waited in vain, each once, in the order of their records.
+  [[nodiscard]] std::span<const MinerIndex> missing() const { return missing_; }
+  [[nodiscard]] bool is_missing(MinerIndex miner) const { return is_missing_[miner]; }
   /// Returns the miners of the most recent records, in ascending order.
   [[nodiscard]] std::vector<MinerIndex> workers() const;
   /// Whether the log may lack records of this miner.
@@ -69,6 +77,9 @@ class LaneLog {
     WorkBook::Revision revision;
   };
 
+  /// Keeps the miner's records for the rest of the round.
+  void watch(MinerIndex miner);
+  void note_missing(MinerIndex miner);
   /// Makes room for new entries. The newer ones become the older ones. Of the older ones, only those of watched miners
   /// are kept.
   void begin_generation();
@@ -83,9 +94,11 @@ class LaneLog {
   std::vector<Entry> oldest_, older_, newer_;  // The oldest are only those of watched miners.
   std::vector<Revised> revisions_;
   std::vector<FailedShards::Failure> failures_;
-  std::vector<MinerIndex> awaited_;
+  std::vector<MinerIndex> awaited_, missing_;
+  std::vector<bool> is_missing_;     // [miners]
   std::vector<MinerIndex> refused_;  // the miners whose updates the aggregation has refused
   bool takes_all_ = true;            // whether add() keeps the records of unwatched miners too
+  bool has_quorum_ = false;          // of the current batch
   bool has_dropped_ = false;         // whether records of this round may be missing
   bool has_unwatched_ = false;       // whether the log may hold records of unwatched miners
   bool is_void_ = false;             // whether the round is lost, so that none of its work counts

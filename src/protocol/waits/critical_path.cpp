@@ -31,6 +31,12 @@ void keep_last_given_up(std::vector<std::size_t>& targets, const Request& reques
   std::erase_if(targets, [&](std::size_t target) { return end_of_wait(target) < latest; });
 }
 
+// The retry of a check counts as a retry.
+WorkPurpose purpose_of(bool is_retry, bool is_check) {
+  if (is_retry) return WorkPurpose::retry;
+  return is_check ? WorkPurpose::check : WorkPurpose::work;
+}
+
 }  // namespace
 
 CriticalPath::CriticalPath(const RunParts& parts) : parts_(parts) {
@@ -117,7 +123,10 @@ void CriticalPath::add_assignment(const RoundTrip& trip) {
   divider.add_until(std::min(trip.returned, trip.ended));
   of_assignment_.extend({WaitKind::coordinator, trip.ended});
   const RoundWaits waits = of_assignment_.finish(time_factor());
-  for (RoundObserver* observer : parts_.setup.observers) observer->assignment_divided(waits);
+  for (RoundObserver* observer : parts_.setup.observers) {
+    observer->path_divided(of_assignment_.shares());
+    observer->assignment_divided(waits);
+  }
 }
 
 std::size_t CriticalPath::awaited_target(const Request& request, const engine::Responses& responses,
@@ -218,9 +227,14 @@ void CriticalPath::follow_target(const RoundState& round, const engine::Response
     trip.returned = trip.done;
   }
   if (request.asks_for_updates) {
+    tally_.set_purpose(purpose_of(parts_.exchange.is_reassigning(), round.stage == stage_of_checks_));
     const AssignedWork work = assigned_work(round.plan, round.assignments, target, parts_.workload);
     tally_.add_work(work.miner, work.shards, work.flops);
-    if (parts_.setup.lanes != nullptr) parts_.setup.lanes->note_awaited(work.miner);
+    if (LaneLog* const lanes = parts_.setup.lanes) {
+      lanes->note_awaited(work.miner);
+      const bool has_quorum = request.required > 0 && responses.count >= request.required;
+      if (has_quorum) lanes->note_quorum();
+    }
   }
 
   // Divide the trip into its causes, up to the end of the request or the failure of the leader.
@@ -252,7 +266,7 @@ void CriticalPath::restore_pause(const RoundTrip& trip) const {
   parts_.setup.carrier->links->set_pause(trip.miner, connection);
 }
 
-void CriticalPath::follow_trips() {
+void CriticalPath::follow_trips(const RoundState& round) {
   if (trips_.empty()) return;
   // Let the divider list the transfers that others have delayed. An asynchronous round needs no such list: it knows
   // only a few of the trips that share the links, so it uses the steady traffic of the whole run.
@@ -269,11 +283,11 @@ void CriticalPath::follow_trips() {
     RoundTripDivider divider{parts_, tally_, trip, options};
     divider.add_wait_for_miner();
     restore_pause(trip);
-    const Duration earlier_computing = tally_.computing();
-    divider.add_until(std::min(step.until, leader_fails));
     const bool is_sum = parts_.setup.protocol.accumulate && trip.shards.count == 0;
+    const bool is_retry = !is_sum && failed.is_retry(trip.shards, trip.sent);
+    tally_.set_purpose(purpose_of(is_retry, trip.holds_author || round.stage == stage_of_checks_));
+    divider.add_until(std::min(step.until, leader_fails));
     if (is_sum) continue;  // The trip only fetches the sum of earlier results.
-    if (failed.is_retry(trip.shards, trip.sent)) tally_.count_retry(tally_.computing() - earlier_computing);
     tally_.add_work(trip.miner, trip.shards.count, parts_.workload.flops(trip.miner, trip.shards));
   }
 
@@ -334,12 +348,9 @@ void CriticalPath::end_request(const RoundState& round, const engine::Responses&
     cut = cut_after_last_trip(now);
     note_lag_of_last_trip();
     if (parts_.setup.lanes != nullptr && !trips_.empty()) parts_.setup.lanes->note_awaited(trips_.back().miner);
-    follow_trips();
+    follow_trips(round);
   } else if (asks_miners_) {
-    const Duration earlier_computing = tally_.computing();
     follow_target(round, responses, now);
-    const bool is_retry = request.asks_for_updates && parts_.exchange.is_reassigning();
-    if (is_retry) tally_.count_retry(tally_.computing() - earlier_computing);
     // Free a large array of visits, so that other stages can use its memory.
     constexpr std::size_t kMaxKeptVisits = 100'000;
     if (visits_.size() > kMaxKeptVisits) visits_ = std::vector<Visit>();
@@ -348,6 +359,7 @@ void CriticalPath::end_request(const RoundState& round, const engine::Responses&
   } else {
     follow_timer(request, now);
   }
+  tally_.set_purpose(WorkPurpose::work);
 
   // An exchange among miners counts as `upload_s`. Note which part of that column it is.
   const bool is_exchange = request.waits_for == WaitKind::upload;
@@ -359,7 +371,7 @@ void CriticalPath::end_request(const RoundState& round, const engine::Responses&
 
 void CriticalPath::end_collection(const RoundState& round, VirtualTime now) {
   enter(round);
-  follow_trips();
+  follow_trips(round);
   tally_.extend({WaitKind::queue, now});
 }
 
@@ -371,6 +383,7 @@ RoundWaits CriticalPath::end_round(const RoundState& round, VirtualTime now) {
   if (queue() != nullptr) note_depth(queue()->depth().take(now));
   waits.deepest_queue = deepest_;
   deepest_ = 0;
+  for (RoundObserver* observer : parts_.setup.observers) observer->path_divided(tally_.shares());
   return waits;
 }
 

@@ -31,6 +31,9 @@ class CriticalPath {
   /// \param parts must outlive this.
   explicit CriticalPath(const RunParts& parts);
 
+  /// The assignments of the stage with this index are checks.
+  void set_stage_of_checks(std::size_t stage) { stage_of_checks_ = stage; }
+
   // The requests of stages:
   void begin_request(const RoundState& round);
   /// The request has reached a target, which works for so long. May run in parallel for different targets.
@@ -102,7 +105,7 @@ class CriticalPath {
   /// Gives the miner's connection the pause that it had for this chunk. The time of a transfer alone depends on it.
   void restore_pause(const RoundTrip& trip) const;
   /// Adds the chain of trips that has led to the last one to the tally, and then forgets all trips.
-  void follow_trips();
+  void follow_trips(const RoundState& round);
   /// Returns the first lasting cut that has separated the miner of the last trip from the hub since that trip ended.
   /// The number is network::FirstCut::entry.
   [[nodiscard]] std::optional<std::uint32_t> cut_after_last_trip(VirtualTime now) const;
@@ -121,6 +124,7 @@ class CriticalPath {
   TripLog trips_;
   std::vector<FailedShards::Failure> failures_;  // among the chunks in `trips_`
   bool has_several_trips_ = false;
+  std::size_t stage_of_checks_ = SIZE_MAX;
   std::vector<Stretch> proposed_;            // by propose()
   std::vector<Duration> waits_for_threads_;  // [miners]; empty in virtual time
   std::uint64_t deepest_ = 0;                // the most messages that have waited in a queue in this round

@@ -20,7 +20,8 @@ struct RunParts;
 /// after `ended`.
 struct RoundTrip {
   MinerIndex miner = 0;
-  bool has_arrived = false;  ///< whether the response has arrived
+  bool has_arrived = false;   ///< whether the response has arrived
+  bool holds_author = false;  ///< whether it is an asynchronous check whose author gets no work, for its full backlog
   std::uint64_t tag = 0;
   ShardRange shards{};
   std::uint64_t bytes = 0, response_bytes = 0;
@@ -34,8 +35,8 @@ struct RoundTrip {
   VirtualTime ended{};            ///< the coordinator has handled it, or waits no longer
 
   void serialize(Archive& archive) {
-    archive(miner, has_arrived, tag, shards, bytes, response_bytes, sent, departed, reached, ready, held, done);
-    archive(returned, ended);
+    archive(miner, has_arrived, holds_author, tag, shards, bytes, response_bytes);
+    archive(sent, departed, reached, ready, held, done, returned, ended);
   }
 };
 

@@ -21,9 +21,9 @@ std::uint64_t word_of(VirtualTime time) {
 }
 
 // Turns a trip into one number for each column. Most times are stored as differences from a neighbouring time. These
-// are often equal, so their differences need no bytes. The lowest bit of the first number is `has_arrived`.
+// are often equal, so their differences need no bytes. The two lowest bits of the first number are flags.
 TripWords words_of(const RoundTrip& trip) {
-  return {std::uint64_t{trip.miner} * 2 + (trip.has_arrived ? 1 : 0),
+  return {std::uint64_t{trip.miner} * 4 + (trip.holds_author ? 2 : 0) + (trip.has_arrived ? 1 : 0),
           trip.tag,
           trip.shards.first,
           trip.shards.count,
@@ -41,11 +41,12 @@ TripWords words_of(const RoundTrip& trip) {
 
 // The inverse of words_of().
 RoundTrip trip_of_words(const TripWords& words) {
-  const auto [miner_and_flag, tag, first, count, bytes, response_bytes, sent, to_departure, to_miner, to_ready, held,
+  const auto [miner_and_flags, tag, first, count, bytes, response_bytes, sent, to_departure, to_miner, to_ready, held,
               since_done, since_return, ended] = words;
   const auto time = [](std::uint64_t word) { return std::bit_cast<VirtualTime>(word); };
-  return {.miner = static_cast<MinerIndex>(miner_and_flag / 2),
-          .has_arrived = miner_and_flag % 2 == 1,
+  return {.miner = static_cast<MinerIndex>(miner_and_flags / 4),
+          .has_arrived = (miner_and_flags & 1U) != 0,
+          .holds_author = (miner_and_flags & 2U) != 0,
           .tag = tag,
           .shards = {first, count},
           .bytes = bytes,

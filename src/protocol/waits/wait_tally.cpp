@@ -10,35 +10,45 @@ void WaitTally::begin(VirtualTime now) {
   began_ = covered_ = now;
   lags_.clear();
   waits_ = {};
+  purpose_ = WorkPurpose::work;
   shares_.clear();
   links_.clear();
-  absent_ = longest_timeout_ = computing_ = retries_ = {};
+  absent_ = longest_timeout_ = retries_ = {};
   uploads_ = fetches_ = exchanges_ = {};
 }
 
 void WaitTally::extend(const Stretch& stretch) {
   if (stretch.until <= covered_) return;
   if (stretch.miner) add_lag(*stretch.miner, stretch.lag);
-  const Share share{.cause = {stretch.kind, stretch.miner}, .time = stretch.until - covered_};
+  Share share{.cause = {stretch.kind, stretch.miner, purpose_}, .time = stretch.until - covered_};
   covered_ = stretch.until;
-  if (stretch.kind == WaitKind::compute) computing_ += share.time;
+  if (stretch.kind == WaitKind::compute && purpose_ == WorkPurpose::retry) retries_ += share.time;
   if (stretch.kind == WaitKind::upload) uploads_ += share.time;
-  // Keep the cause of the longest timeout.
-  if (stretch.kind == WaitKind::timeout && share.time > longest_timeout_) {
-    longest_timeout_ = share.time;
-    waits_.missing = stretch.missing;
-    waits_.cut = stretch.missing == WorkOutcome::lost ? stretch.cut : std::nullopt;
+  if (stretch.kind == WaitKind::timeout) {
+    share.cause.missing = stretch.missing;
+    if (stretch.missing == WorkOutcome::lost) share.cause.cut = stretch.cut;
+    // Keep the cause of the longest timeout.
+    if (share.time > longest_timeout_) {
+      longest_timeout_ = share.time;
+      waits_.missing = share.cause.missing;
+      waits_.cut = share.cause.cut;
+    }
   }
-  // A path often stays with one miner for many chunks. So keep the list short by merging the share into a recent one
-  // with the same cause. fill_parts() merges the rest.
+  add_share(share);
+}
+
+// A path often stays with one miner for many chunks. So keep the list short by merging the share into a recent one
+// with the same cause. merge_shares() merges the rest.
+void WaitTally::add_share(const Share& share) {
   const std::size_t recent_count = std::min(shares_.size(), kWaitColumns.size());
   const auto recent = std::span{shares_}.last(recent_count);
   const auto same_cause = std::ranges::find(recent, share.cause, &Share::cause);
-  if (same_cause != recent.end()) {
-    same_cause->time += share.time;
-  } else {
+  if (same_cause == recent.end()) {
     shares_.push_back(share);
+    return;
   }
+  same_cause->time += share.time;
+  same_cause->work_flop += share.work_flop;
 }
 
 void WaitTally::extend_without_miners(VirtualTime until) {
@@ -65,30 +75,47 @@ void WaitTally::add_work(MinerIndex miner, std::uint64_t shards, double flop) {
   waits_.miner = miner;
   waits_.shards += shards;
   waits_.work_flop += flop;
+  if (purpose_ == WorkPurpose::work) add_share({.cause = {WaitKind::compute, miner}, .work_flop = flop});
 }
 
 void WaitTally::add_lag(MinerIndex miner, Duration lag) {
   if (lag > Duration{0}) lags_[miner] += lag;
 }
 
-void WaitTally::fill_parts(double factor) {
-  std::array<Duration, kWaitColumns.size()> sums{};     // by kind
-  std::array<Duration, kWaitColumns.size()> largest{};  // by kind: the longest time of one cause
+void WaitTally::merge_shares(double factor) {
   std::ranges::sort(shares_, {}, &Share::cause);
+  merged_.clear();
   auto next = shares_.begin();
   while (next != shares_.end()) {
-    // Add up the shares of one cause, which is a kind together with a miner or with none.
-    const auto cause = next->cause;
+    Share total{.cause = next->cause};
+    for (; next != shares_.end() && next->cause == total.cause; ++next) {
+      total.time += next->time;
+      total.work_flop += next->work_flop;
+    }
+    if (total.time == Duration{0}) continue;
+    const auto& [kind, miner, purpose, missing, cut] = total.cause;
+    merged_.push_back({kind, miner, purpose, missing, cut, factor * seconds(total.time), total.work_flop});
+  }
+}
+
+void WaitTally::fill_parts(double factor) {
+  std::array<Duration, kWaitColumns.size()> sums{};     // by kind
+  std::array<Duration, kWaitColumns.size()> largest{};  // by kind: the longest time of one miner, or of none
+  auto next = shares_.begin();
+  while (next != shares_.end()) {
+    // Add up the shares of one kind that have the same miner, or have none. They are neighbours.
+    const Cause cause = next->cause;
     Duration time{};
-    for (; next != shares_.end() && next->cause == cause; ++next) time += next->time;
-    const auto kind = static_cast<std::size_t>(cause.first);
+    for (; next != shares_.end() && next->cause.kind == cause.kind && next->cause.miner == cause.miner; ++next)
+      time += next->time;
+    const auto kind = static_cast<std::size_t>(cause.kind);
     WaitPart& part = waits_.parts[kind];
     sums[kind] += time;
     part.time_s = factor * seconds(sums[kind]);
-    // Name the miner of the cause that has the most time of its kind.
+    // Name the miner that has the most time of this kind.
     if (time <= largest[kind]) continue;
     largest[kind] = time;
-    part.miner = cause.second;
+    part.miner = cause.miner;
     part.miner_s = part.miner ? factor * seconds(time) : 0;
   }
 }
@@ -99,6 +126,7 @@ RoundWaits WaitTally::finish(double factor) {
   const Duration min_straggler_lag = (covered_ - began_) / 5;
   const auto slowest = std::ranges::max_element(lags_, {}, time_of);
   if (slowest != lags_.end() && slowest->second >= min_straggler_lag) waits_.straggler = slowest->first;
+  merge_shares(factor);
   fill_parts(factor);
   waits_.absent_s = factor * seconds(absent_);
   waits_.retry_s = factor * seconds(retries_);

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -29,6 +30,8 @@ class WaitTally {
   /// All time before this has its cause.
   [[nodiscard]] VirtualTime covered() const { return covered_; }
 
+  /// The following stretches and work belong to an assignment with this purpose.
+  void set_purpose(WorkPurpose purpose) { purpose_ = purpose; }
   /// Adds the part of the stretch that lies after covered().
   void extend(const Stretch& stretch);
   /// The same for a time in which no miner can take work.
@@ -37,10 +40,6 @@ class WaitTally {
   void extend_on_link(std::string link, VirtualTime until);
   /// Blames this link for some of the time that extend() adds as `shared_link`.
   void name_link(std::string link, Duration time);
-  /// Returns the total time of the computing so far.
-  [[nodiscard]] Duration computing() const { return computing_; }
-  /// Records that this part of the computing was for retries.
-  void count_retry(Duration time) { retries_ += time; }
   /// Returns the total time of the kind `upload` so far.
   [[nodiscard]] Duration uploads() const { return uploads_; }
   /// Records that this part of it was for downloads from a store.
@@ -54,23 +53,40 @@ class WaitTally {
 
   /// Returns the waits since begin(). \param factor multiplies all times, to turn them into real seconds.
   [[nodiscard]] RoundWaits finish(double factor);
+  /// The parts of the waits that finish() has last returned, ordered by kind and miner.
+  [[nodiscard]] std::span<const WaitShare> shares() const { return merged_; }
 
  private:
+  struct Cause {
+    WaitKind kind = WaitKind::coordinator;
+    std::optional<MinerIndex> miner{};
+    WorkPurpose purpose = WorkPurpose::work;
+    WorkOutcome missing = WorkOutcome::lost;
+    std::optional<std::uint32_t> cut{};
+
+    auto operator<=>(const Cause&) const = default;
+  };
   /// A part of the round's time that has one cause.
   struct Share {
-    std::pair<WaitKind, std::optional<MinerIndex>> cause;
-    Duration time;
+    Cause cause;
+    Duration time{};
+    double work_flop = 0;
   };
 
+  void add_share(const Share& share);
+  /// Sorts the shares, and writes the total of each cause to `merged_`.
+  void merge_shares(double factor);
   /// Writes the time of each kind to `waits_`, together with the miner that has the most of it.
   void fill_parts(double factor);
 
   VirtualTime began_{}, covered_{};
   RoundWaits waits_;
+  WorkPurpose purpose_ = WorkPurpose::work;
   std::vector<Share> shares_;
+  std::vector<WaitShare> merged_;
   std::vector<std::pair<std::string, Duration>> links_;  // the name of each link, and the delay that it has caused
   std::map<MinerIndex, Duration> lags_;
-  Duration absent_{}, longest_timeout_{}, computing_{}, retries_{};
+  Duration absent_{}, longest_timeout_{}, retries_{};
   Duration uploads_{}, fetches_{}, exchanges_{};
 };
 

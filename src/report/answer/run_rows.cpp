@@ -48,27 +48,58 @@ bool is_wait_for_fault(const experiment::WaitCause& cause) {
          cause.name == "loss" || cause.name == "partition" || cause.name == "hub_outage";
 }
 
+// Whether the cause tells more than the row of the critical path.
+bool is_notable_cause(const experiment::WaitCause& cause, const experiment::WaitReport& waits) {
+  constexpr double kMinShare = 0.05, kMinShareOfSimilarMiners = 0.2;
+  const bool has_link = !cause.link.empty() && waits.hub_s < cause.time_s / 2;
+  if (cause.has_miner || has_link || is_wait_for_fault(cause) || cause.name == "retry") return cause.share >= kMinShare;
+  return !cause.miners.empty() && cause.share >= kMinShareOfSimilarMiners;
+}
+
+// Gives the times of one or two miners that the words of a cause do not name. Of more miners, it gives the longest time
+// and their number. \param path of the cause in summary.json.
+Clause times_of_miners(const JudgedRun& run, const experiment::WaitCause& cause, const std::string& path) {
+  if (!has_unnamed_miners(cause)) return {};
+  const auto time_of = [&](std::size_t index) {
+    return say("{} for {}", run.at(fmt::format("{}/miners/{}/time_s", path, index)),
+               miner_words(run.result.miners, cause.miners[index].miner));
+  };
+  const std::uint64_t count = cause.miners.size() + cause.other_miners;
+  if (count == 1) return say(", of which {}", time_of(0));
+  if (count == 2) return say(", of which {} and {}", time_of(0), time_of(1));
+  return say(", of which {}, the longest of {}", time_of(0), plural(count, "miner"));
+}
+
+// Lists the notable causes with their shares. The largest cause comes first, even if it is not notable itself.
+Clause notable_causes(const JudgedRun& run, const experiment::WaitReport& waits) {
+  const auto is_notable = [&](const experiment::WaitCause& cause) { return is_notable_cause(cause, waits); };
+  if (std::ranges::none_of(waits.causes, is_notable)) return {};
+  std::vector<Clause> named;
+  for (std::size_t index = 0; index < waits.causes.size(); ++index) {
+    const experiment::WaitCause& cause = waits.causes[index];
+    if (index > 0 && !is_notable(cause)) continue;
+    const std::string path = fmt::format("waits/causes/{}", index);
+    const Clause share = run.at(path + "/share", fmt::format("{:.0f} %", 100 * cause.share));
+    named.push_back(say("{}: {}", cause_words(cause, run.result), share));
+    if (!is_wait_for_time_limit(cause, run.summary)) named.back() += times_of_miners(run, cause, path);
+  }
+  return join_clauses(named, "; ");
+}
+
 // These rows say what was observed. Only `scale` measures what removing it would gain.
 void add_wait_rows(const JudgedRun& run, const experiment::WaitReport& waits, Findings& findings) {
-  constexpr double kMinShare = 0.05, kMuchSlower = 2;
+  constexpr double kMuchSlower = 2;
   findings.add("waits", FindingRank::line, critical_path_row(run),
                run.is_asynchronous() ? "an assignment" : "critical path");
-  std::vector<Clause> named;
-  for (const experiment::WaitCause& cause : waits.causes) {
-    const bool has_link = !cause.link.empty() && waits.hub_s < cause.time_s / 2;
-    if (cause.share >= kMinShare && (cause.has_miner || has_link || is_wait_for_fault(cause)))
-      if (std::string words = cause_words(cause, run.result); std::ranges::count(named, words, &Clause::text) == 0)
-        named.emplace_back(std::move(words));
-  }
-  findings.add("waits", FindingRank::line, join_clauses(named, ", "), "waited for");
+  findings.add("waits", FindingRank::line, notable_causes(run, waits), "waited for");
   const auto& cause = waits.slowest.cause;
   if (!cause || run.summary.longest_round_s < kMuchSlower * waits.slowest.others_s.value_or(0)) return;
   // An asynchronous round is the gap between two arrivals, and real threads have their own noise.
   if ((run.is_asynchronous() || run.summary.clock == "wall") && !is_wait_for_fault(*cause)) return;
   findings.add("slow round", FindingRank::line,
-               say("round {}: {} (others {}); waited {} for {}", run.at("waits/slowest/round"),
+               say("round {}: {} (others {}); waited {} for {}{}", run.at("waits/slowest/round"),
                    run.at("longest_round_s"), run.at("waits/slowest/others_s"), run.at("waits/slowest/cause/time_s"),
-                   cause_words(*cause, run.result.miners)));
+                   cause_words(*cause, run.result.miners), times_of_miners(run, *cause, "waits/slowest/cause")));
 }
 
 void add_time_rows(const JudgedRun& run, Findings& findings) {

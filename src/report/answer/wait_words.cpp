@@ -20,17 +20,22 @@ using experiment::WaitCause;
 
 struct WordsOfCause {
   std::string_view name, alone, with_miner;
+  std::string_view example = "that of {}";  // follows "such as"
 };
-constexpr std::array<WordsOfCause, 25> kWordsOfCauses{{
+constexpr std::array<WordsOfCause, 29> kWordsOfCauses{{
     {"computing", "computing", "the computing of {}"},
-    {"slow_miner", "a slow machine", "the slow machine of {}"},
-    {"much_work", "a large assignment", "the large assignment of {}"},
-    {"rounding", "a share that was rounded up", "{}, whose share was rounded up"},
+    {"retry", "work that restarts after a failure", ""},
+    {"straggler", "the computing of stragglers", "the computing of {}"},
+    {"slow_checker", "slow checkers", "the slow checks of {}", "{}"},
+    {"slow_miner", "slow machines", "the slow machine of {}"},
+    {"much_work", "large assignments", "the large assignment of {}"},
+    {"rounding", "shares that were rounded up", "{}, whose share was rounded up"},
     {"messages", "downloads and uploads", "the download and upload of {}"},
-    {"slow_link", "a slow link", "the slow link of {}"},
+    {"large_transfer", "large downloads and uploads", "the download and upload of {}"},
+    {"slow_link", "slow links", "the slow link of {}"},
     {"exchange", "the exchange among the miners", ""},
     {"pause", "pauses", "a pause of {}"},
-    {"crash", "miners that are down", "{} while it is down"},
+    {"crash", "miners that are down", "{} while it is down", "{}"},
     {"loss", "lost updates", "a lost update of {}"},
     {"partition", "updates that partitions cut off", ""},
     {"hub_outage", "updates that an outage of the hub cut off", ""},
@@ -49,7 +54,24 @@ constexpr std::array<WordsOfCause, 25> kWordsOfCauses{{
     {"votes", "the validators", ""},
 }};
 
+// If the path has followed only one of several similar miners, that miner is an example.
+bool has_one_example(const WaitCause& cause) {
+  constexpr double kNearlyAll = 0.999;
+  return !cause.has_miner && cause.miners.size() == 1 && cause.miners.front().time_s >= kNearlyAll * cause.time_s;
+}
+
 }  // namespace
+
+bool is_wait_for_time_limit(const WaitCause& cause, const experiment::Summary& summary) {
+  using enum protocol::WorkOutcome;
+  const protocol::OutcomeShards shards = summary.outcomes.value_or(protocol::OutcomeShards{});
+  const bool is_timeout = cause.name == "crash" || cause.name == "loss";
+  return is_timeout && !cause.has_miner && shards[late] > shards[down] + shards[lost];
+}
+
+bool has_unnamed_miners(const WaitCause& cause) {
+  return !cause.miners.empty() && !cause.has_miner && !has_one_example(cause);
+}
 
 std::string miner_words(const experiment::MinerTable& miners, MinerIndex miner) {
   std::string name = miner < miners.names.size() ? miners.names[miner] : "";
@@ -65,15 +87,16 @@ std::string cause_words(const WaitCause& cause, const experiment::MinerTable& mi
     return fmt::format(R"(updates that the partition of "{}" cut off)", config::shown_text(cause.cut_off));
   const auto words = std::ranges::find(kWordsOfCauses, cause.name, &WordsOfCause::name);
   if (words == kWordsOfCauses.end()) return config::shown_text(cause.name);
+  if (has_one_example(cause)) {
+    const std::string miner = miner_words(miners, cause.miners.front().miner);
+    return fmt::format("{}, such as {}", words->alone, say(words->example, miner).text);
+  }
   if (!cause.has_miner || words->with_miner.empty()) return std::string{words->alone};
   return say(words->with_miner, miner_words(miners, cause.miner)).text;
 }
 
 std::string cause_words(const WaitCause& cause, const experiment::RunResult& result) {
-  using enum protocol::WorkOutcome;
-  const protocol::OutcomeShards shards = result.summary.outcomes.value_or(protocol::OutcomeShards{});
-  if ((cause.name == "crash" || cause.name == "loss") && !cause.has_miner && shards[late] > shards[down] + shards[lost])
-    return "the time limit (most missing work was late)";
+  if (is_wait_for_time_limit(cause, result.summary)) return "the time limit (most missing work was late)";
   return cause_words(cause, result.miners);
 }
 

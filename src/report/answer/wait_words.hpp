@@ -16,8 +16,14 @@ namespace stakemine::report {
 /// Words that follow "waits for", such as "a pause of miner 12 (flaky)".
 [[nodiscard]] std::string cause_words(const experiment::WaitCause& cause, const experiment::MinerTable& miners);
 
-/// The words for a cause of the whole run. At a time limit, the critical path follows an update that can never come,
-/// however many others are late. If most missing work was late, the words therefore blame no fault.
+/// Whether the cause has miners that its words do not name. They must then be shown with their own times.
+[[nodiscard]] bool has_unnamed_miners(const experiment::WaitCause& cause);
+
+/// At a time limit, the critical path follows an update that can never come, however many others are late. Returns
+/// whether this cause of the whole run is such a fault, although most missing work was late.
+[[nodiscard]] bool is_wait_for_time_limit(const experiment::WaitCause& cause, const experiment::Summary& summary);
+
+/// The words for a cause of the whole run. If it is a wait for the time limit, they blame no fault and no miner.
 [[nodiscard]] std::string cause_words(const experiment::WaitCause& cause, const experiment::RunResult& result);
 
 struct Activity {

@@ -45,12 +45,18 @@ function addWaitsByRound() {
   });
 }
 
+// A cause with several miners is followed by a row for each of them.
+function rowsOfCause(cause, index) {
+  const parts = data.waits.parts.filter((part) => part.cause === index).map(({words, time_s: time}) =>
+    ({words: `of which ${words}`, time_s: time, share: cause.share * time / cause.time_s}));
+  return cause.share >= 0.0005 ? [{...cause, words: data.waits.causes[index]}, ...parts] : [];
+}
+
 function causesTable() {
-  const rows = summary.waits.causes.map((cause, i) => ({...cause, words: data.waits.causes[i]}))
-      .filter(({share}) => share >= 0.0005);
-  return table({caption: 'What the rounds waited for', rows, columns: [
+  return table({caption: 'What the rounds waited for', rows: summary.waits.causes.flatMap(rowsOfCause), columns: [
     {head: 'Cause', cell: (row) => row.words},
-    {head: 'Per round', number: true, cell: (row) => duration(row.time_s / summary.rounds)},
+    {head: 'In all', number: true, cell: (row) => duration(row.time_s)},
+    {head: 'Per round', number: true, wide: true, cell: (row) => duration(row.time_s / summary.rounds)},
     {head: 'Share', cell: (row) => shareBar(row.share, 'run')}]});
 }
 

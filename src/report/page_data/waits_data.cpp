@@ -4,12 +4,36 @@
 #include "report/answer/wait_words.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/shares.hpp"
+#include "report/text/wording.hpp"
 
 #include <map>
 #include <string>
 #include <vector>
 
 namespace stakemine::report {
+namespace {
+
+// A row below a cause in the table of causes.
+struct PartOfCause {
+  std::size_t cause = 0;  // its index
+  std::string words;
+  double time_s = 0;
+};
+
+std::vector<PartOfCause> parts_of_causes(const std::vector<experiment::WaitCause>& causes,
+                                         const experiment::RunResult& result) {
+  std::vector<PartOfCause> parts;
+  for (std::size_t index = 0; index < causes.size(); ++index) {
+    const experiment::WaitCause& cause = causes[index];
+    if (!has_unnamed_miners(cause) || is_wait_for_time_limit(cause, result.summary)) continue;
+    for (const auto& [miner, time_s] : cause.miners)
+      parts.push_back({index, miner_words(result.miners, miner), time_s});
+    if (cause.other_miners > 0) parts.push_back({index, plural(cause.other_miners, "other miner"), cause.others_s});
+  }
+  return parts;
+}
+
+}  // namespace
 
 void write_waits_data(config::JsonWriter& json, const experiment::RunResult& result) {
   constexpr std::size_t kMaxBars = 100;
@@ -29,6 +53,11 @@ void write_waits_data(config::JsonWriter& json, const experiment::RunResult& res
   members.object("waits", [&] {
     members.column("causes", result.summary.waits->causes,
                    [&](const experiment::WaitCause& cause) { return cause_words(cause, result); });
+    members.objects("parts", parts_of_causes(result.summary.waits->causes, result), [&](const PartOfCause& part) {
+      members.count("cause", part.cause);
+      members.text("words", part.words);
+      members.number("time_s", part.time_s);
+    });
     if (result.timeline)
       members.column("lanes", result.timeline->lanes,
                      [&](const experiment::Lane& lane) { return miner_words(result.miners, lane.miner); });

@@ -15,6 +15,12 @@ void wait_times_of(Io& io, typename Io::template Of<experiment::WaitTimes>& time
 }
 
 template <class Io>
+void members_of(Io& io, typename Io::template Of<experiment::AwaitedMiner>& awaited) {
+  io("miner", awaited.miner);
+  io("time_s", awaited.time_s);
+}
+
+template <class Io>
 void members_of(Io& io, typename Io::template Of<experiment::WaitCause>& cause) {
   io("name", cause.name);
   io("time_s", cause.time_s);
@@ -24,6 +30,10 @@ void members_of(Io& io, typename Io::template Of<experiment::WaitCause>& cause) 
   io("relative_speed", cause.relative_speed);
   io("relative_work", cause.relative_work);
   io.unless_empty("cut_off", cause.cut_off);
+  io.unless_empty("miners", cause.miners);
+  bool has_others = cause.other_miners > 0;
+  io.only_if(has_others, "other_miners", cause.other_miners);
+  io.only_if(has_others, "others_s", cause.others_s);
 }
 
 template <class Io>
@@ -83,6 +93,8 @@ void members_of(Io& io, typename Io::template Of<experiment::Timeline>& timeline
   io("rows", timeline.rows);
   io("arrivals_s", timeline.arrivals_s);
   io.unless_empty("lanes", timeline.lanes);
+  bool has_awaited = timeline.awaited > 0;
+  io.only_if(has_awaited, "awaited", timeline.awaited);
   io.only_if(timeline.is_per_core, "is_per_core", timeline.is_per_core);
 }
 

@@ -116,6 +116,29 @@ await runTests({
         [[last.miner, false]]);
   },
 
+  async 'each miner whose update is missing is drawn or counted'() {
+    const withDown = (count) => network(300, {
+      miners: [...network(300).miners, {name: 'down', count}], protocol: {deadline: '20 s'},
+      faults: {churn: [{from: `${kCrashS} s`, until: '9 s', groups: ['down']}]}});
+    const few = await start(withDown(3));
+    expectHistory(few);
+    assert.deepEqual(few.lanes.filter((lane) => lane.is_awaited).map((lane) => lane.miner), [301, 302, 303]);
+    assert.match((await texts(few.page, '#lanes'))[0], /waited for those with ▸\./);
+    const many = await start(withDown(90));
+    const marked = many.lanes.filter((lane) => lane.is_awaited).length;
+    assert.match((await texts(many.page, '#lanes'))[0], new RegExp(`with ▸ and for ${90 - marked} other miners\\.`));
+  },
+
+  async 'the table of causes gives each miner its own time'() {
+    const crash = (group, from) => ({from, until: from + 1, groups: [group]});
+    const {page} = await start({
+      seed: 1, rounds: 2, task: {type: 'synthetic', shards: 3, shard_work: '4 Gflop'}, protocol: {deadline: 10},
+      miners: [{}, {name: 'early'}, {name: 'late'}], faults: {churn: [crash('early', 1), crash('late', 13)]}});
+    const cells = await texts(page, '[aria-label="What the rounds waited for"] tbody :is(th, td:nth-child(2))');
+    assert.deepEqual(cells.slice(0, 6),
+        ['miners that are down', '16 s', 'of which miner 1 (early)', '9 s', 'of which miner 2 (late)', '7 s']);
+  },
+
   async 'sums are transfers, to the coordinator and in a ring'() {
     const task = {type: 'timing', parameters: 5e6, step_time: '20 s', shards: 70}, protocol = {accumulate: true};
     for (const exchange of ['hub', 'all_reduce']) {

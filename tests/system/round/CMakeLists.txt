@@ -111,6 +111,9 @@ set_tests_properties(Round.LossesFollowFromTheHistory PROPERTIES LABELS random T
 add_test(NAME Round.PathsHaveTheKnownAnswers COMMAND ${round_python}/critical_paths_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.PathsHaveTheKnownAnswers PROPERTIES LABELS random TIMEOUT 600)
 
+add_test(NAME Round.WaitsNameTheirCauses COMMAND ${round_python}/wait_causes_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Round.WaitsNameTheirCauses PROPERTIES LABELS random TIMEOUT 600)
+
 add_test(NAME Round.RandomNetworksKeepTheInvariants COMMAND ${round_python}/invariants_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.RandomNetworksKeepTheInvariants PROPERTIES LABELS random TIMEOUT 600)
 

@@ -213,6 +213,7 @@ class Summaries(unittest.TestCase):
                 with self.subTest(way, second_s=second_s):
                     causes = self.causes(task=shards(4), miners=miners, **way)
                     self.assertEqual(causes["slow_miner"].get("miner"), named)
+                    self.assertEqual([entry["miner"] for entry in causes["slow_miner"]["miners"]], [3])
 
     def test_nobody_is_named_for_the_latency_of_all(self):
         causes = self.causes(task=shards(6, 0.001) | {"shard_work": 1e3}, miners=[{"stake": 3}, {"count": 3}])

@@ -152,7 +152,7 @@ class Causes(unittest.TestCase):
     def test_a_long_cut_destroys_work_and_is_named(self):
         for name, faults in (("hub_outage", {"hub_outage": windows(None, (800, 900))}), ("partition", {"partitions": windows("site", (800, 900))})):
             result = run({"site": 20}, (20, 1000), rules(25), faults)
-            self.assertEqual(waits(result), {"computing": 1800, name: 100})
+            self.assertEqual(waits(result), {"computing": 800, "retry": 1000, name: 100})
             self.assertAlmostEqual(result.summary["destroyed_work"], 825 / 1825, places=5)
 
     def test_attempts_on_a_cut_path_are_neither_uploads_nor_traffic(self):

@@ -22,6 +22,8 @@ class WholeRun:
                 raise RuntimeError(f"status {ended.returncode}: {ended.stderr}")
             self.summary = json.loads((folder / "summary.json").read_text())
             self.findings = (folder / "findings.json").read_text()
+            timeline = folder / "timeline.json"
+            self.timeline = json.loads(timeline.read_text()) if timeline.exists() else {}
             self.tables = {table.stem: read_table(table.read_text()) for table in folder.glob("*.csv")}
 
     def column(self, table: str, name: str) -> list[float]:
