@@ -13,6 +13,7 @@
 
 #include <algorithm>
 #include <array>
+#include <numeric>
 
 namespace stakemine::study {
 namespace {
@@ -52,6 +53,15 @@ bool has_unequal_speeds(const ExperimentConfig& config) {
   });
 }
 
+// A queue gives most work to the fast miners. If they are few, the median would take most of the network's speed away.
+double common_speed(const ExperimentConfig& config, const std::vector<double>& speeds) {
+  const double median = statistics::median(speeds);
+  const bool has_queue = config.protocol.dispatch && config.protocol.dispatch->steal;
+  if (!has_queue) return median;
+  const double mean = std::accumulate(speeds.begin(), speeds.end(), 0.0) / static_cast<double>(speeds.size());
+  return std::max(median, mean);
+}
+
 void give_equal_speeds(ExperimentConfig& config) {
   constexpr std::uint64_t kSample = 10'000;  // limits the memory, since nothing has checked the size yet
   ExperimentConfig sample = config;
@@ -60,8 +70,9 @@ void give_equal_speeds(ExperimentConfig& config) {
   std::vector<double> speeds;
   for (MinerIndex miner = 0; miner < population.size(); ++miner)
     speeds.push_back(population.speed_flops[miner] * power_of(config, config.miners[population.group[miner]]));
+  const double speed = common_speed(config, speeds);
   for (MinerGroup& group : config.miners) {
-    group.speed = statistics::median(speeds);
+    group.speed = speed;
     group.cores = 1;
     group.background = 0;
     group.slowdown = network::Slowdown::family().choose("none");
@@ -154,7 +165,7 @@ std::vector<config::Override> changes_without(Limit limit, const ExperimentConfi
 
 void lift(Limit limit, ExperimentConfig& config) {
   const MutedInputNotes of_changed_config;
-  // Every other limit is lifted by its relief. This one also slows down the miners that are faster than the median.
+  // Every other limit is lifted by its relief. This one also slows down the miners that are faster than the others.
   if (limit == Limit::speed) return give_equal_speeds(config);
   config = with_overrides(config, changes_without(limit, config));
 }

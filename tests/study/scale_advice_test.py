@@ -22,6 +22,15 @@ class Scale(Case):
             self.assertAlmostEqual(rate(*shlex.split(gain["change"])) / before, gain["factor"]["value"], msg=gain)
         self.assertAlmostEqual(data["advised"][0]["round_s"], self.read("out/advice.json")[0]["round_s_after"])
 
+    def test_a_slow_majority_in_a_queue_is_the_bottleneck(self):
+        # A slow miner needs 20 s for one shard. At the mean speed of 840 Mflop/s, 11 shards take 13.1 s.
+        task = {"type": "synthetic", "shards": 52, "shard_work": 1e9, "result_size": 0}
+        miners = [{"cores": 4}, {"count": 4, "speed": 5e7}]
+        network = {"task": task, "miners": miners, "protocol": {"dispatch": {"queue": "shared", "chunk": 1}}}
+        network["network"] = {"link": {"latency": 1e-6}}
+        text = self.on_network("scale", network, "--nodes", "5", "--repetitions", "1")
+        self.assertIn("Bottleneck at 5 nodes: unequal speeds (1.53× as fast without it)", text)
+
     def test_a_tree_that_loses_messages_gets_a_wait(self):
         tree = {"exchange": {"type": "tree", "aggregators": 2}, "faults": {"loss": {"rate": 0.01}}}
         self.on_network("scale", tree | {"protocol": {"deadline": "120 s"}}, "--nodes", "100", "--repetitions", "1")

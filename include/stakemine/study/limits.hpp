@@ -30,8 +30,8 @@ enum class Limit {
 [[nodiscard]] std::vector<Limit> limits_of(const experiment::ExperimentConfig& config);
 
 /// Removes a limit. Stake: all miners get equal work. Speed: every miner computes as fast as the median miner (of a
-/// sample of 10,000). Links:
-/// unlimited bandwidth. Latency: 1 ns, the shortest. Audits: they take no time.
+/// sample of 10,000); if miners steal work, at least at the mean speed. Links: unlimited bandwidth. Latency: 1 ns, the
+/// shortest. Audits: they take no time.
 void lift(Limit limit, experiment::ExperimentConfig& config);
 /// The same as values for `--set`.
 [[nodiscard]] std::vector<config::Override> changes_without(Limit limit, const experiment::ExperimentConfig& config);
