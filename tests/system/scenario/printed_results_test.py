@@ -460,7 +460,9 @@ class Results(unittest.TestCase):
                     part["text"] for part in self.parts("run net.json --history") if part["topic"] == "waits"
                 )
                 history = list(csv.DictReader((self.folder / "out/history.csv").read_text().splitlines()))
-                for miner in re.findall(r"miner (\d+)", waits):
+                # A miner that is an example, or has only a part of a cause, is not blamed alone.
+                blamed = re.sub(r"such as [^:]*|of which [^;]*", "", waits)
+                for miner in re.findall(r"miner (\d+)", blamed):
                     leads = [lead_of(miner, [row for row in history if row["round"] == n]) for n in "123"]
                     self.assertGreater(max(leads), 0.2 - 1e-6, waits)
                     named += 1
