@@ -296,21 +296,21 @@ TEST(ComparisonAnswer, JudgesAccuracyTimeAndSeeds) {
   runs[1].config = config::Value::make_object({{"seed", 1}, {"aggregation", "krum"}});
   for (StoredRun& run : runs) run.directory = "run";
   EXPECT_THAT(names_of(runs), ElementsAre("no aggregation", "aggregation krum"));
-  EXPECT_EQ(findings_of(runs, names).answer().text, "Lowest simulated time: `a`, 10 s; tied with `b`.");
+  EXPECT_EQ(findings_of(runs, names).answer().text, "Lowest round time: `a`, 10 s; tied with `b`.");
   runs[1].result.summary.virtual_time_s = 20;
-  EXPECT_EQ(findings_of(runs, names).answer().text, "Lowest simulated time: `a`, 10 s.");
+  EXPECT_EQ(findings_of(runs, names).answer().text, "Lowest round time: `a`, 10 s.");
   runs[0].result.summary.useful_shards = 4;
   runs[1].result.summary.useful_shards = 40;
   EXPECT_THAT(findings_of(runs, names).answer().text, EndsWith("with the most useful work: `b`, 20 s."));
   runs[1].config = config::Value::make_object({{"seed", 1}, {"miners", 10}});
   EXPECT_THAT(rows(), ElementsAre(HasSubstr("useful work 4,"), HasSubstr("useful work 40,")));
   runs[1].config = config::Value::make_object({{"seed", 1}, {"aggregation", "krum"}});
-  runs[0].result.summary.useful_shards = 40;
+  runs[0].result.summary.useful_shards = 8;
   runs[1].result.summary.rounds = 5;
-  EXPECT_THAT(findings_of(runs, names).answer().text, HasSubstr("`a`, 10 s"));
+  EXPECT_EQ(findings_of(runs, names).answer().text, "Lowest round time: `b`, 4 s.") << "the rounds do equal work";
   EXPECT_THAT(rows(), ElementsAre(HasSubstr("rounds 1,"), HasSubstr("rounds 5,")));
   runs[1].result.summary.train_loss = 1;
-  EXPECT_THAT(findings_of(runs, names).answer().text, StartsWith("Lowest simulated time")) << "no other measure is common";
+  EXPECT_THAT(findings_of(runs, names).answer().text, StartsWith("Lowest round time")) << "no other measure is common";
   for (StoredRun& run : runs) {
     run.result.summary.test_rows = learning::TestRows{.count = 1000};
     run.result.summary.test_accuracy = 0.9;

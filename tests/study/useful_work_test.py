@@ -90,7 +90,7 @@ class UsefulWork(Case):
         answer = self.compare({}, *(f"{MODES[0]}={mode}" for mode in MODES[1]))
         self.assertRegex(answer, "with the most useful work: `[^`]*(?<!a)synchronous")
         answer = self.compare({"protocol": {"quorum": 0.5}}, "/task/step_time=1s", "/task/step_time=9s")
-        self.assertIn("Lowest simulated time: `step_time 1 s`", answer)
+        self.assertIn("Lowest round time: `step_time 1 s`", answer)
 
     def test_a_cost_until_the_stop_includes_the_lost_work(self):
         learning = {"task": {"type": "learning", "data": "make_classification"}, "stop_when": "test_accuracy >= 0.1"}

@@ -94,34 +94,79 @@ bool race_to_target(const std::vector<StoredRun>& runs) {
          std::ranges::all_of(runs, [&](const StoredRun& run) { return stop(run).condition == target; });
 }
 
+bool reaches_stop(const StoredRun& run) {
+  return run.result.summary.stop_when && run.result.summary.stop_when->reached;
+}
+
+bool all_have_flop(const std::vector<StoredRun>& runs) {
+  return std::ranges::all_of(runs, [](const StoredRun& run) { return run.result.summary.useful_flop.has_value(); });
+}
+
+study::ProblemSize problem_size_of_runs(const std::vector<StoredRun>& runs) {
+  std::vector<std::vector<std::string>> paths;
+  for (const ConfigDifference& one : effective_differences(runs)) paths.push_back(config::pointer_tokens(one.pointer));
+  return study::problem_size_of(paths);
+}
+
+// Returns the path of the figure by which the times of these runs can be compared. That is the whole time if all runs
+// work towards a stop, the round time if their rounds have the same job, and otherwise the useful work per second.
+std::string figure_of_equal_work(const std::vector<StoredRun>& runs) {
+  if (race_to_target(runs) || std::ranges::all_of(runs, reaches_stop)) return "virtual_time_s";
+  if (problem_size_of_runs(runs) == study::ProblemSize::fixed) return "round_s";
+  const bool counts_flop =
+      std::ranges::all_of(runs, [](const StoredRun& run) { return run.result.summary.useful_flop > 0.0; });
+  std::vector<double> jobs;
+  for (const StoredRun& run : runs) {
+    const study::RunWork work = study::work_of(run.result.summary);
+    const double shards = work.assigned / std::max(1.0, work.rounds);
+    jobs.push_back(counts_flop ? shards * work.flop_per_shard() : shards);
+  }
+  // Tolerate a small ratio, because shards of random lengths differ a little from run to run.
+  constexpr double kToleratedRatio = 1.05;
+  if (std::ranges::max(jobs) <= kToleratedRatio * std::ranges::min(jobs)) return "round_s";
+  return counts_flop ? "useful_flop_rate" : "useful_rate";
+}
+
+// Also gives the figures that the folders of early releases lack. \param path from figure_of_equal_work().
+double speed_of_run(const StoredRun& run, std::string_view path) {
+  if (const std::optional<double> stored = JudgedRun{run.result}.number(path)) return *stored;
+  const study::RunWork work = study::work_of(run.result.summary);
+  const double time_s = run.result.summary.virtual_time_s;
+  if (path == "round_s") return time_s / std::max(1.0, work.rounds);
+  if (path == "useful_flop_rate") return work.useful_flop_rate;
+  return time_s > 0 ? work.useful / time_s : 0;
+}
+
 // Runs of different tasks have only their time in common.
 std::vector<Judgement> common_judgements(const std::vector<StoredRun>& runs) {
   std::vector<Judgement> judgements;
   for (const StoredRun& run : runs) judgements.push_back(experiment::judge(run.result.summary));
   const experiment::Measure first = judgements.front().measure;
   const bool is_race = race_to_target(runs);
-  if (!is_race && std::ranges::count(judgements, first, &Judgement::measure) == std::ssize(runs)) return judgements;
+  const bool is_common = std::ranges::count(judgements, first, &Judgement::measure) == std::ssize(runs);
+  if (!is_race && is_common && first != experiment::Measure::time) return judgements;
+  const std::string path = figure_of_equal_work(runs);
   for (std::size_t run = 0; run < runs.size(); ++run) {
     judgements[run].measure = experiment::Measure::time;
-    judgements[run].value = runs[run].result.summary.virtual_time_s;
+    judgements[run].value = speed_of_run(runs[run], path);
     if (is_race && !runs[run].result.summary.stop_when->reached) judgements[run].value.reset();
   }
   return judgements;
 }
 
+// Returns the path of the figure that these common judgements have as their values.
+std::string ranking_figure(const std::vector<StoredRun>& runs, const std::vector<Judgement>& judgements) {
+  const experiment::Measure measure = judgements.front().measure;
+  return measure == experiment::Measure::time ? figure_of_equal_work(runs) : std::string{path_of(measure)};
+}
+
 // [groups] whether a group does too little useful work to be the fastest (study/judge/useful_work.hpp).
 std::vector<bool> groups_with_less_work(const std::vector<StoredRun>& runs, const std::vector<SeedGroup>& groups) {
-  std::vector<std::vector<std::string>> paths;
-  for (const ConfigDifference& one : effective_differences(runs)) paths.push_back(config::pointer_tokens(one.pointer));
-  std::vector<study::JudgedFigure> figures{{"virtual_time_s"}};
-  const auto reaches_stop = [](const StoredRun& run) {
-    return run.result.summary.stop_when && run.result.summary.stop_when->reached;
-  };
-  if (std::ranges::all_of(runs, reaches_stop) || race_to_target(runs)) figures.push_back({"stop_when/reached"});
-  const bool all_have_flop =
-      std::ranges::all_of(runs, [](const StoredRun& run) { return run.result.summary.useful_flop.has_value(); });
+  std::vector<study::JudgedFigure> figures{{figure_of_equal_work(runs)}};
+  if (figures.front().path == "virtual_time_s") figures.push_back({"stop_when/reached"});
+  const bool counts_flop = all_have_flop(runs);
   std::vector<bool> does_less(groups.size());
-  std::vector<study::WorkMeasure> measures = study::implied_measures(figures, study::problem_size_of(paths));
+  std::vector<study::WorkMeasure> measures = study::implied_measures(figures, problem_size_of_runs(runs));
   const auto misses_ratings = [](const StoredRun& run) { return study::work_of(run.result.summary).missed_ratings > 0; };
   if (std::ranges::any_of(runs, misses_ratings)) measures.push_back(study::kMeasureOfRatings);
   for (const study::WorkMeasure& measure : measures) {
@@ -129,7 +174,7 @@ std::vector<bool> groups_with_less_work(const std::vector<StoredRun>& runs, cons
       double sum = 0;
       for (const std::size_t run : group) {
         study::RunWork done = study::work_of(runs[run].result.summary);
-        if (!all_have_flop) done.useful_flop = 0;
+        if (!counts_flop) done.useful_flop = 0;
         sum += measure.of(done);
       }
       return sum / static_cast<double>(group.size());
@@ -168,6 +213,8 @@ void add_differing_columns(const std::vector<StoredRun>& runs, const std::vector
   };
   for (const char* path : {"rounds", "virtual_time_s"}) add_if_different(path);
   if (!judged.front().has_model() && !add_if_different("useful_shards")) add_if_different("useful_flop");
+  if (const std::string path = ranking_figure(runs, common_judgements(runs)); path.ends_with("_rate"))
+    add_if_different(path.c_str());
   const auto is_rule_of_pay = [](const ConfigDifference& one) { return one.pointer.starts_with("/incentives"); };
   if (std::ranges::none_of(judged, &JudgedRun::is_about_pay) &&
       std::ranges::none_of(effective_differences(runs), is_rule_of_pay))
@@ -200,7 +247,7 @@ struct JudgedRow {
 // Returns the rows that do enough work. Those that fail least come first, and among them the best one.
 std::vector<JudgedRow> ranked_rows(const std::vector<StoredRun>& runs, const std::vector<SeedGroup>& groups,
                                    const std::vector<Judgement>& judgements, const std::vector<bool>& does_less) {
-  const ResultFigure figure = figure_of(path_of(judgements.front().measure));
+  const ResultFigure figure = figure_of(ranking_figure(runs, judgements));
   std::vector<JudgedRow> ranked;
   for (std::size_t row = 0; row < groups.size(); ++row) {
     std::vector<study::Observation> values;
@@ -221,7 +268,7 @@ std::string best_of_runs(const std::vector<StoredRun>& runs, const std::vector<S
                          const std::vector<RowRuns>& rows) {
   const std::vector<Judgement> judgements = common_judgements(runs);
   const bool by_time = judgements.front().measure == experiment::Measure::time;
-  const ResultFigure figure = figure_of(path_of(judgements.front().measure));
+  const ResultFigure figure = figure_of(ranking_figure(runs, judgements));
   if (by_time && std::ranges::any_of(runs, has_real_time) && !std::ranges::all_of(runs, has_real_time))
     return "Nothing is ranked: some of these times are real, and others are simulated.";
   if (const auto differences = effective_differences(runs);
@@ -264,7 +311,8 @@ std::string best_of_runs(const std::vector<StoredRun>& runs, const std::vector<S
                      race_to_target(runs) ? "time to the target" : label_among(runs, figure.path),
                      std::ranges::count(does_less, true) > 0 ? " of the runs with the most useful work" : "",
                      rows[best_row].name, number_cell(figure.path, best.value, best.interval).text,
-                     harms_of(rows[best_row], rivals, by_time ? "round_s" : figure.path), others("; tied with ", tied),
+                     harms_of(rows[best_row], rivals, figure.path == "virtual_time_s" ? "round_s" : figure.path),
+                     others("; tied with ", tied),
                      others(groups.size() == runs.size() ? "; one seed leaves it undecided against "
                                                          : "; these seeds leave it undecided against ",
                             undecided),
@@ -327,6 +375,10 @@ Findings findings_of(const std::vector<StoredRun>& runs, const std::vector<std::
   const bool are_same = std::ranges::adjacent_find(runs, std::not_equal_to{}, digest) == runs.end();
   findings.add("runs", FindingRank::answer,
                are_same ? "These runs are the same: every event in them is equal." : best_of_runs(runs, groups, rows));
+  const auto rounds = [](const StoredRun& run) { return run.result.summary.rounds; };
+  const bool has_unequal_rounds = std::ranges::adjacent_find(runs, std::not_equal_to{}, rounds) != runs.end();
+  if (has_unequal_rounds && common_judgements(runs).front().measure != experiment::Measure::time)
+    findings.add("runs", FindingRank::basis, "The runs have different numbers of rounds, so some have trained longer.");
   return findings;
 }
 

@@ -71,7 +71,9 @@ function addCurves(shown, metric, across) {
       xTitle: (x) => (unit ? `${significant(x, 4)} ${unit}` : `Round ${count(x)}`)})});
 }
 
-const kImportant = [data.measure, 'attack/targeted_success_rate', 'privacy/epsilon', 'train_loss', 'virtual_time_s', 'speed_up', 'messages', 'bytes', 'stake/gini', 'rewards/gini', 'attack/accuracy_damage'];
+const kImportant = [data.measure, 'attack/targeted_success_rate', 'privacy/epsilon', 'train_loss', 'round_s',
+  'virtual_time_s', 'useful_rate', 'speed_up', 'messages', 'bytes', 'stake/gini', 'rewards/gini',
+  'attack/accuracy_damage'];
 
 // A table of the most important numbers that differ, and one of all.
 function addNumbers(shown) {

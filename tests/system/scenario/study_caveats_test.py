@@ -123,7 +123,7 @@ class StudyCaveats(AdviceCase):
             Path("run").rename(f"run{latency}")
         done = self.command("report", "run1", "run2")
         self.assertEqual(done.stdout, "comparison.html\n")
-        self.assertIn("Lowest simulated time: `far latency 1 s`", done.stderr)
+        self.assertIn("Lowest round time: `far latency 1 s`", done.stderr)
         self.assertRegex(done.stderr, "far latency 2 s .* run2\n")
 
 
