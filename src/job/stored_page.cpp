@@ -19,6 +19,7 @@
 #include "input/opening_old_study.hpp"
 #include "report/answer/comparison.hpp"
 #include "report/page_data/page.hpp"
+#include "report/page_data/page_commands.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/scale_comparison.hpp"
 #include "report/page_data/scale_page.hpp"
@@ -89,7 +90,7 @@ class FolderPage {
     std::string page = has("report.html") ? report::text_of(path()) : "";
     const std::string stored = data_of_page(page);
     if (stored.empty()) return;
-    const std::string data = shareable(stored);
+    const std::string data = shareable(config::parse_own_json(stored, "the data of the page"));
     if (data == stored) return;
     page.replace(page.find(stored), stored.size(), data);
     write_page([&](std::ostream& out) { out << page; });
@@ -214,7 +215,7 @@ class FolderPage {
     if (holds(FolderKind::sweep, "sweep.json")) {
       const study::Sweep sweep = read_stored_sweep(folder_ / "sweep.json");
       const SweepReport report = report_of(sweep);
-      render_sweep_page(page, report, read_manifest(folder_ / "manifest.json"));
+      render_sweep_page(page, report, read_manifest(folder_ / "manifest.json"), folder_);
     } else {
       const study::ScaleStudy study = scale_study();
       ScaleReport report = make_scale_report(study, records_of(study, "scale.json"));
@@ -234,16 +235,17 @@ class FolderPage {
     return kind == FolderKind::scale ? PageKind::scale : PageKind::sweep;
   }
 
-  [[nodiscard]] std::string shareable(const std::string& stored_data) const {
+  [[nodiscard]] std::string shareable(config::Value data) const {
     PagePaths paths;
     paths.add_configs_in(folder_);
     if (has("manifest.json")) paths.add_command(read_manifest(folder_ / "manifest.json").command_line);
-    config::Value data = config::parse_own_json(stored_data, "the data of the page");
     return shareable_data(std::move(data), PageSource::stored, std::move(paths));
   }
 
   void draw(PageKind kind, const std::string& stored_data) const {
-    const std::string data = shareable(stored_data);
+    config::Value stored = config::parse_own_json(stored_data, "the data of the page");
+    add_repeat_command(stored, kind, read_manifest(folder_ / "manifest.json").command_line);
+    const std::string data = shareable(std::move(stored));
     write_page([&](std::ostream& out) { assemble_page(out, kind, data); });
   }
 

@@ -51,6 +51,7 @@ stakemine_module(NAME report
     page_data/joining_data.cpp
     page_data/learning_curves.cpp
     page_data/page.cpp
+    page_data/page_commands.cpp
     page_data/page_json.cpp
     page_data/page_parts.cpp
     page_data/page_paths.cpp
@@ -95,6 +96,7 @@ stakemine_module(NAME report
     store/movable_config.cpp
     store/old_formats.cpp
     store/output_file.cpp
+    store/progress_file.cpp
     store/replacing.cpp
     store/result_figures.cpp
     store/results_file.cpp

@@ -79,7 +79,7 @@ class Folders(StudyCase):
         self.move()
         self.call("report", "s")
         self.assertIn("moved/network.json", self.text("s/sweep.json"))
-        self.assertIn("stakemine run network.json ", self.page_data("s")["commands"][0])
+        self.assertIn("stakemine run ../network.json ", self.page_data("s")["commands"][0])
 
     def test_a_table_of_the_user_stays_in_an_unfinished_study(self):
         self.call("sweep", "goal.json", "--part", "1/2", "--out", "s")

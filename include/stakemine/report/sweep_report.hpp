@@ -40,8 +40,6 @@ struct SweepReport {
 /// A short text with the number of runs and an estimate of their time and memory.
 [[nodiscard]] std::string describe_plan(const study::Sweep& sweep, const std::vector<study::CellEstimate>& estimates);
 
-/// The command that repeats one trial.
-[[nodiscard]] std::string trial_command(const study::Sweep& sweep, std::uint64_t cell, std::uint64_t seed);
 /// The folder with the run directory of a trial, relative to the folder of the study.
 [[nodiscard]] std::string kept_run(const study::Trial& trial);
 
@@ -54,7 +52,8 @@ void write_sweep_files(const StudyDirectory& directory, const SweepReport& repor
 
 /// Writes report.html: lines with bands for one axis, a heat map for two, several charts for more, and a table that can
 /// be sorted. The page shows at most 40,000 means with their intervals (less than 10 MB). For larger grids it shows
-/// evenly spaced values of the longest axes, and says so.
-void render_sweep_page(std::ostream& out, const SweepReport& report, const Manifest& manifest);
+/// evenly spaced values of the longest axes, and says so. \param folder that of the page, for its commands.
+void render_sweep_page(std::ostream& out, const SweepReport& report, const Manifest& manifest,
+                       const std::filesystem::path& folder = {});
 
 }  // namespace stakemine::report

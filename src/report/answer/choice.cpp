@@ -19,11 +19,6 @@ int percent_decimals(double margin) {
   return std::clamp(-static_cast<int>(std::lround(std::log10(first_digit_of(100 * margin)))), 0, 2);
 }
 
-bool is_percentage(FigureUnit unit) {
-  return unit == FigureUnit::share || unit == FigureUnit::percent || unit == FigureUnit::signed_percent ||
-         unit == FigureUnit::flag;
-}
-
 // A task of the user's own may report its accuracy in per cent.
 FigureUnit unit_to_write(std::string_view path, double value) {
   return path.ends_with("test_accuracy") && value > 1 ? FigureUnit::number : figure_of(path).unit;
@@ -147,6 +142,11 @@ Notation shortest_notation(std::span<const CellNumber> numbers) {
 }
 
 }  // namespace
+
+bool is_percentage(FigureUnit unit) {
+  return unit == FigureUnit::share || unit == FigureUnit::percent || unit == FigureUnit::signed_percent ||
+         unit == FigureUnit::flag;
+}
 
 Clause number_cell(std::string_view path, double value, const std::optional<statistics::Interval>& interval,
                    std::optional<double> limit) {

@@ -39,4 +39,7 @@ std::map<CellNumber, std::string> give_one_notation(std::span<Clause* const> cel
 [[nodiscard]] ShownFigure figure_in_table(std::string file, std::string column, config::Value where, double value,
                                           std::string text);
 
+/// Whether figures with this unit are written in per cent.
+[[nodiscard]] bool is_percentage(FigureUnit unit);
+
 }  // namespace stakemine::report

@@ -15,6 +15,8 @@
 #include <cmath>
 #include <ostream>
 
+#include <fmt/core.h>
+
 namespace stakemine::report {
 namespace {
 
@@ -34,6 +36,26 @@ void write_shown_figure(config::JsonWriter& json, const ShownFigure& figure) {
     json.value(entry.value);
   }
   json.end_object();
+}
+
+std::string with_all_digits(FigureUnit unit, double value) {
+  if (unit == FigureUnit::seconds) return fmt::format("{:.12g} s", value);
+  if (unit == FigureUnit::bytes) return fmt::format("{:.12g} bytes", value);
+  return is_percentage(unit) ? fmt::format("{:.12g} %", 100 * value) : fmt::format("{:.12g}", value);
+}
+
+// Returns the text of a cell with unrounded numbers. An interval stays a margin or a range.
+std::string unrounded_text(Clause cell) {
+  const bool is_one_figure = cell.numbers.empty() && cell.figures.size() == 1 && cell.figures[0].text == cell.text;
+  if (is_one_figure && cell.text.ends_with(" %")) return with_all_digits(FigureUnit::percent, cell.figures[0].value);
+  const bool has_range = cell.text.find(" to ") != std::string::npos;
+  cell.write_numbers([&](const CellNumber& number) {
+    const auto write = [&](double value) { return with_all_digits(number.unit, value); };
+    if (number.low == number.high) return write(number.value);
+    if (has_range) return fmt::format("{} ({} to {})", write(number.value), write(number.low), write(number.high));
+    return write(number.value) + " ± " + write(std::max(number.high - number.value, number.value - number.low));
+  });
+  return cell.text;
 }
 
 }  // namespace
@@ -188,9 +210,11 @@ void Findings::add(ResultTable table, FindingRank rank) {
   part.words = std::move(table.words);
   for (const std::vector<Clause>& row : table.rows) {
     std::vector<std::string>& texts = part.rows.emplace_back();
+    std::vector<std::string>& exact_texts = part.exact_rows.emplace_back();
     std::vector<Clause> cells;
     for (std::size_t column = 0; column < row.size(); ++column) {
       texts.push_back(row[column].text);
+      exact_texts.push_back(unrounded_text(row[column]));
       if (!row[column].empty()) cells.push_back(say("{} {}", table.heads[column], row[column]));
     }
     Clause clause = join_clauses(cells, ", ");
@@ -247,12 +271,14 @@ void Findings::write_parts(config::JsonWriter& json) const {
     if (!part.title.empty()) object.set("title", part.title);
     if (!part.python_call.empty()) object.set("python_call", part.python_call);
     if (!part.is_table()) continue;
-    config::Value::Array rows, numbers;
+    config::Value::Array rows, exact_rows, numbers;
     for (const std::vector<std::string>& row : part.rows) rows.emplace_back(list_of(row));
+    for (const std::vector<std::string>& row : part.exact_rows) exact_rows.emplace_back(list_of(row));
     for (const std::string& head : part.heads) numbers.emplace_back(std::ranges::count(part.words, head) == 0);
     object.set("heads", list_of(part.heads));
     object.set("numbers", std::move(numbers));
     object.set("rows", std::move(rows));
+    object.set("exact_rows", std::move(exact_rows));
     if (part.has_commands) object.set("has_commands", true);
   }
   config::Value result = config::Value::make_object({{"title", title_}, {"parts", std::move(parts)}});

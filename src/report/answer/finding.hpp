@@ -158,6 +158,8 @@ struct ResultPart {
   std::vector<std::string> spare{}, words{};
   std::string title{};        ///< of a verdict that has one; `text` is then the sentence after it
   std::string python_call{};  ///< of a command: it does the same in Python
+  /// The rows with all digits, in seconds and bytes. A page saves its CSV files from them.
+  std::vector<std::vector<std::string>> exact_rows{};
 
   [[nodiscard]] TextTable cells() const { return {heads, rows, words}; }
   [[nodiscard]] bool is_table() const { return !rows.empty(); }

@@ -105,7 +105,9 @@ Clause share_of_holder(const JudgedRun& run, const ShareRows& shares, const Shar
   const experiment::MinerTable& miners = run.result.miners;
   const ShareHolder& all = shares.all;
   if (column == 1 && miners.shards_done.empty()) return {};
-  if (all.amounts.at(column) <= 0) return "none";
+  // The miners may have computed shards whose updates never arrived.
+  const bool is_undelivered = column == 1 && run.judgement.outcome == experiment::Outcome::no_updates;
+  if (all.amounts.at(column) <= 0 || is_undelivered) return "none";
   const double share = row.amounts.at(column) / all.amounts.at(column);
   if (row.index == kOtherHolders) return format_percent(share);
   if (const std::string path = fmt::format("pay/groups/{}/{}", row.index, kShareHeads.at(column)); run.number(path))

@@ -62,6 +62,12 @@ function showKeyFigures(run, unchanged, goal) {
       ...resultNodes(run.warning ? [{rank: 'warning', text: run.warning}] : []));
 }
 
+// A heading must not break between a number and its unit.
+function keepUnitsOnLine(heading) {
+  const parts = heading.textContent.split(/([\d.,]+ (?:%|[nµm]?s\b|min\b|[hd]\b))/);
+  heading.replaceChildren(...parts.map((part, i) => (i % 2 ? element('span', {class: 'unbroken'}, part) : part)));
+}
+
 // Shows a run and the figures of all seeds so far. run, unchanged: {digest, rounds, miners, virtual_time_s, interrupted, time_to_target_s,
 // times, measure, key_figures, problem, warning, curve: {x, y}}; `unchanged` is the same object as `run` if no value was changed.
 function showAnswer(run, unchanged, target) {
@@ -69,6 +75,7 @@ function showAnswer(run, unchanged, target) {
   const answer = byId('time-to-target'), reached = run.times.filter((one) => one !== null), time = run.time_to_target_s;
   answer.textContent = run.problem ?? (!hasTarget ? capitalised(Object.entries(run.key_figures).map(([label, [text]]) => `${label} ${text}`).join(', ')) :
       time === null ? `${goal} is not reached in ${roundsText(run)}` : `${goal} after ${duration(time)}`);
+  keepUnitsOnLine(answer);
   answer.dataset.seconds = run.time_to_target_s ?? '';
   answer.dataset.low = reached.length ? Math.min(...reached) : '';
   answer.dataset.high = reached.length === run.times.length ? Math.max(...reached) : '';

@@ -24,6 +24,8 @@ function shape(tag, attributes, ...children) {
 }
 
 const kSymbolPaths = {triangle: 'M6 1L11 11L1 11Z', circle: 'M1 6a5 5 0 1 0 10 0a5 5 0 1 0 -10 0Z', rect: 'M1 1H11V11H1Z',
+  diamond: 'M6 0L12 6L6 12L0 6Z',
+  ring: 'M0 6a6 6 0 1 0 12 0a6 6 0 1 0 -12 0ZM1.3 6a4.7 4.7 0 1 1 9.4 0a4.7 4.7 0 1 1 -9.4 0Z',
   slim: 'M0 3H12V9H0Z', split: 'M0 1H12V5.5H0ZM0 6.5H12V11H0Z', hollow: 'M0 1H12V11H0ZM1 2V10H11V2Z', hatched: 'M0 1H5L1 11H0ZM6.2 1H10L6 11H2.2ZM11.2 1H12V11H7.2Z'};
 const strokeOf = ({colour, dash}, width) => ({fill: 'none', stroke: `var(--${colour})`, 'stroke-width': width, 'stroke-dasharray': kDashes[dash].join(' ') || 'none'});
 
@@ -36,10 +38,11 @@ const kNoCharts = 'This page has tables in place of its charts, because the prog
     'To get it, install npm and enter tools/bootstrap --page in the folder of the sources. Without a network, set ' +
     'STAKEMINE_NODE_MODULES to a copy of tools/web/node_modules. Then tools/run report FOLDER writes this page again.';
 
-// Shows the first values of a chart as a table. Its buttons copy all of them.
+// Shows the first values of a chart as a table. Its buttons give all of them.
 function addChartValues(parentId, {title, gist, values: [head, ...rows]}) {
   if (!byId('no-charts')) byId('story').after(element('p', {class: 'notice', id: 'no-charts'}, kNoCharts));
-  const limit = 12, part = rows.length > limit ? ` The table shows ${limit} of ${count(rows.length)} rows; its buttons copy all.` : '';
+  const limit = 12, note = ` The table shows ${limit} of ${count(rows.length)} rows; its buttons give all.`;
+  const part = rows.length > limit ? note : '';
   const columns = head.map((name, i) => ({head: name, number: typeof rows[0]?.[i] === 'number',
                                           cell: (row) => (typeof row[i] === 'number' ? significant(row[i], 6) : row[i] ?? '')}));
   byId(parentId).append(element('div', {class: 'chart-values'}, element('h3', {}, title), element('p', {class: 'gist'}, `${gist ?? ''}${part}`),
@@ -102,7 +105,7 @@ function baseOption(colours, tooltip = {}) {
   };
 }
 
-// The ticks of a time axis are round numbers of seconds, which would look odd as "3 min 20 s".
+// The ticks of a time axis are round numbers of seconds, which would look odd as "16.7 min".
 const tickSeconds = (seconds) => (seconds >= 1 ? `${significant(seconds)} s` : duration(seconds));
 
 // more.axis.ticks: the values of the labels and grid lines, if the library should not choose them.

@@ -23,7 +23,7 @@ function addClasses() {
     byId('classes-tables').append(table({caption: 'Predictions on test rows', rows: scores.classes, columns: [
       {head: 'Class', cell: (row) => row.class}, {head: 'Rows', number: true, cell: (row) => count(row.rows)},
       column('Sensitivity', 'sensitivity'), column('Specificity', 'specificity'), column('Precision', 'precision', true), column('F1', 'f1', true),
-      {head: 'AUC', number: true, cell: (row) => finite(row.auc) === null ? '–' : row.auc.toFixed(3)}]}));
+      {head: 'AUC', number: true, cell: (row) => finite(row.auc) === null ? '–' : decimals(row.auc, 3)}]}));
     if (names.length <= kMostNames) {
       byId('classes-tables').append(countTable({caption: 'Confusion matrix: test rows by real and predicted class', head: 'Real class',
         names, rows: scores.classes.map((one) => ({name: one.class, counts: one.predicted}))}));
@@ -33,7 +33,8 @@ function addClasses() {
   const part = miners.length < minerCount ? `, the first ${miners.length} of ${count(minerCount)} (miners.csv has all)` : '';
   const positiveClass = scores?.classes.findIndex((one) => one.class === scores.positive);
   const aucText = ({test_auc: auc, test_auc_low: low, test_auc_high: high}) =>
-    (finite(auc) === null ? '–' : `${auc.toFixed(2)}${low === undefined ? '' : ` (${low.toFixed(2)} to ${high.toFixed(2)})`}`);
+    (finite(auc) === null ? '–' :
+      `${decimals(auc, 2)}${low === undefined ? '' : ` (${decimals(low, 2)} to ${decimals(high, 2)})`}`);
   const isNumber = miners.some((miner) => finite(miner.test_rmse) !== null);
   if (miners.some((miner) => miner.test_rows)) byId('classes-tables').append(table({caption: `The final model on the test rows of each miner${part}. A figure from a few dozen rows says little.`, rows: miners, columns: [
     {head: 'Miner', cell: (miner) => miner.name || 'without rows'},

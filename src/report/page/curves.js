@@ -6,7 +6,8 @@ const kCurveStyles = [['run', 'solid'], ['bad', 'solid'], ['good', 'solid'], ['t
                       ['run', 'dashed'], ['bad', 'dashed'], ['good', 'dashed'], ['third', 'dashed'], ['fourth', 'dashed'], ['fifth', 'dashed']];
 const kTargetKey = {name: 'target', colour: 'ink', dash: 'dotted'};
 const kAccuracyFigure = {label: 'accuracy', unit: 'share'};
-const quantityOf = ({label}) => (label === 'training loss' ? label : `${label} on test rows`);
+const quantityOf = ({label, unit}) =>
+  (label === 'training loss' || unit === 'seconds' ? label : `${label} on test rows`);
 
 function curveAxis(figure, values) {
   if (['share', 'score'].includes(figure.unit)) return shareAxis(values);
@@ -42,7 +43,9 @@ function paintCurves(svg) {
 
 const curvesFigure = (drawn) => ({
   name: `${capitalised(drawn.figure.label)} over simulated time`, key: drawn.key, height: kFigure.height, draw: () => curveShapes(drawn, {...kFigure, ink: 'ink'}),
-  values: () => [['series', 'simulated time, seconds', quantityOf(drawn.figure)], ...drawn.curves.flatMap(({name, x, y}) => x.map((at, k) => [name, at, y[k]]))],
+  values: () => savedRowsOf([['series', 'simulated time, seconds', quantityOf(drawn.figure)],
+    ...drawn.curves.flatMap(({name, x, y}) => x.map((at, k) => [name, at, y[k]]))],
+  ['', '', readCell(writerOf(drawn.figure)(1)).unit]),
 });
 
 // curves: [{name, colour, dash, x: [seconds], y: [values of the figure]}], drawn with the first on top. legend: the list for their names.

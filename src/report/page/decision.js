@@ -8,7 +8,8 @@ const kFurtherLines = ['trade-off', 'hardware'];
 // A study from Python may have no folder, and its config may need Python's objects, so it shows no shell commands.
 function resultForCaller() {
   if (data.command !== 'python' || !data.result) return data.result;
-  return {...data.result, parts: data.result.parts.map((part) => ({...part, text: part.python_call ?? part.text}))};
+  const inPython = (part) => (part.python_call ? {...part, text: part.python_call, is_python: true} : part);
+  return {...data.result, parts: data.result.parts.map(inPython)};
 }
 
 // Returns the parts of each line by its topic, and those of the config as written under ''. A footnote belongs to the
@@ -51,14 +52,14 @@ function fillHeadWithDecision(head) {
   for (const {name, value, note} of data.cards ?? []) addCard(name, value, note);
   byId('answer').classList.toggle('aside', Boolean(data.cards));
   const tables = byId('tables'), top = tables.parentNode;
-  top.append(element('div', {class: 'result'}, ...footnotesOfLine(decision, 'of the decision')));
+  const bottleneck = written.filter(({rank}) => rank === 'answer').map(verdictNode);
+  top.append(element('div', {id: 'bottleneck'}, ...bottleneck),
+      element('div', {class: 'result'}, ...footnotesOfLine(decision, 'of the decision')));
   const further = kFurtherLines.filter((topic) => groups.has(topic)).map((topic) => {
     const parts = groups.get(topic), {title} = parts[0];
     return element('section', {class: 'result'}, title ? element('h2', {}, title) : null, verdictNode(parts[0]),
         ...footnotesOfLine(parts, (title ?? topic).toLowerCase()));
   });
-  const bottleneck = written.filter(({rank}) => rank === 'answer').map(verdictNode);
-  top.after(...further, element('section', {id: 'written'}, element('h2', {}, 'The config as written'),
-      ...bottleneck, tables));
+  top.after(...further, element('section', {id: 'written'}, element('h2', {}, 'The config as written'), tables));
   document.body.classList.add('decided');
 }

@@ -67,10 +67,19 @@ function paperOption(option, quantity) {
   return option;
 }
 
-// The values of a chart as rows of a table, the head first. Intervals are in a series without a name, behind their line.
-function valuesOf({xAxis, yAxis, series}, quantity) {
+// The base unit of the numbers on an axis, if its labels have one.
+function unitOfAxis({type, axisLabel}) {
+  return type === 'category' ? '' : readCell(axisLabel?.formatter?.(1)).unit;
+}
+
+// The values of a chart as rows of a table, the head first.
+// Intervals are in a series without a name, behind their line.
+function valuesOf({xAxis, yAxis, series, visualMap}, quantity) {
   const itemsOf = (one) => one.data.map((item) => item?.value ?? item).map((value, i) => (Array.isArray(value) ? value : [i, value]));
-  if (series[0].type === 'heatmap') return [[yAxis.name, xAxis.name, quantity], ...itemsOf(series[0]).map(([column, row, value]) => [yAxis.data[row], xAxis.data[column], value])];
+  if (series[0].type === 'heatmap') {
+    const cells = itemsOf(series[0]).map(([column, row, value]) => [yAxis.data[row], xAxis.data[column], value]);
+    return savedRowsOf([[yAxis.name, xAxis.name, quantity], ...cells], ['', '', readCell(visualMap.text[0]).unit]);
+  }
   const [along, measured] = yAxis.type === 'category' ? [yAxis, xAxis] : [xAxis, yAxis];
   const rows = [];
   let own = [];
@@ -85,7 +94,9 @@ function valuesOf({xAxis, yAxis, series}, quantity) {
     }
   }
   const columns = rows.some((row) => row[3] !== row[4]) ? 5 : 3;
-  return [['series', along.name || 'option', measured.name || quantity, 'low', 'high'], ...rows].map((row) => row.slice(0, columns));
+  const heads = ['series', along.name || 'option', measured.name || quantity, 'low', 'high'];
+  const units = ['', ...[along, measured, measured, measured].map(unitOfAxis)];
+  return savedRowsOf([heads, ...rows].map((row) => row.slice(0, columns)), units);
 }
 
 // The figure of a chart that ECharts draws.
@@ -148,8 +159,9 @@ async function savedCharts() {
 function savedTables() {
   const files = {};
   for (const made of document.querySelectorAll('table')) {
-    const {name, rows, numbers} = made.content();
-    addUnderFreeName(files, name.split(/[:(,]/)[0], Object.values(kTableFormats).map((write) => write(rows, numbers)));
+    const content = made.content();
+    const copies = Object.values(kTableFormats).map((write) => write(content.rows, content.numbers));
+    addUnderFreeName(files, tableName(content), [...copies, csvText(content.values())]);
   }
   return files;
 }

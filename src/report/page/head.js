@@ -6,10 +6,7 @@ const data = JSON.parse(byId('data').textContent);
 const last = (list) => list[list.length - 1];
 
 // The kind of the result, and the config that its command names, such as "Sweep: allocation".
-function nameOfPage(kind) {
-  const [, quoted, plain] = data.command?.match(/ (?:run|scale|sweep|plan|stress|incentives) (?:'([^']+)'|([^-\s]\S*))/) ?? [];
-  return [capitalised(kind), (quoted ?? plain)?.replace(/^.*\/|\.json$/g, '')].filter(Boolean).join(': ');
-}
+const nameOfPage = (kind) => [capitalised(kind), data.config_name].filter(Boolean).join(': ');
 
 // title: the description from the config; may be empty. kicker: the kind of the result, and facts about it.
 function fillHead({title, kicker: [kind, ...facts], story, notice = false, answer = data.answer ?? '', result = data.result}) {
@@ -25,8 +22,13 @@ function fillHead({title, kicker: [kind, ...facts], story, notice = false, answe
   if (notice && story.length) byId('story').className = 'notice';
 }
 
+// A number stays on one line with its unit. A margin may take the next line.
+function unbrokenValue(value) {
+  return element('dd', {class: 'value'}, value.replace(kJoiningSpace, '\u00a0').replace('\u00a0±', ' ±'));
+}
+
 function addCard(name, value, note = '') {
-  byId('cards').append(element('div', {}, element('dt', {}, name), element('dd', {class: 'value'}, value),
+  byId('cards').append(element('div', {}, element('dt', {}, name), unbrokenValue(value),
       note ? element('dd', {class: 'note'}, note.replace(kJoiningSpace, '\u00a0')) : null));
   byId('cards').classList.toggle('by-three', [3, 5, 6].includes(byId('cards').children.length));
 }
@@ -49,6 +51,12 @@ function footLine(...parts) {
   byId('foot').append(element('p', {}, ...parts));
 }
 
+// The command comes from page_data/page_commands.hpp.
+function addRepeatCommand({command, missing}) {
+  footLine(`To repeat this result, ${kWhereToEnter}: `, Object.assign(commandNode(command), {id: 'command'}));
+  if (missing.length) footLine(`First copy ${missing.join(' and ')} there. A page does not name your other folders.`);
+}
+
 // The same as in CITATION.cff; a test compares them.
 const kCitation = {author: 'The stakemine authors', title: 'stakemine: a simulator of stake-weighted decentralised machine learning'};
 
@@ -56,7 +64,7 @@ const kCitation = {author: 'The stakemine authors', title: 'stakemine: a simulat
 function fillOrigin(...more) {
   const {author, title} = kCitation, version = data.version ? `Version ${data.version}` : 'Software';
   footLine(`${[data.version && `stakemine ${data.version}`, data.git_id && `source ${data.git_id}`, data.made, ...more].filter(Boolean).join(' · ')}.`);
-  if (data.command) footLine('The command that makes this page again: ', element('code', {id: 'command'}, data.command));
+  if (data.repeat) addRepeatCommand(data.repeat);
   const bibtex = `@misc{stakemine,\n  author = {{${author}}},\n  title = {{${title}}},\n  note = {${version}}\n}\n`;
   footLine(saveMenu('Copy the citation', [['BibTeX', (button) => copy(bibtex, button)]]),
       'Please cite (CITATION.cff): ', element('span', {id: 'citation'}, `${author}. `, element('cite', {}, title), `. ${version}.`));

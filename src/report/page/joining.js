@@ -8,14 +8,14 @@ const kJoiningModels = [{name: 'alone', colour: 'bad', symbol: 'triangle'},
 const kMaxNamedMiners = 30, kJoiningBands = 10;
 
 const signed = (x, write) => write(Math.abs(x)).replace(/^(?=.*[1-9])/, x < 0 ? '−' : '+');
-const threeDecimals = (x) => x.toFixed(3);
+const threeDecimals = (x) => decimals(x, 3);
 
 // How the measure of the comparison is named and written.
 function joiningMeasure() {
   const plain = {write: significant, tick: significant, difference: significant, isShare: false, better: 'Lower'};
   return {
     auc: {...plain, label: 'AUC', write: threeDecimals, difference: threeDecimals, isShare: true, better: 'Higher'},
-    accuracy: {label: 'accuracy', write: percent, tick: finePercent, difference: (x) => (100 * x).toFixed(1),
+    accuracy: {label: 'accuracy', write: percent, tick: finePercent, difference: (x) => decimals(100 * x, 1),
       unit: ' points', isShare: true, better: 'Higher'},
     rmse: {...plain, label: 'error'},
   }[summary.compare.measure] ?? {...plain, label: 'loss'};

@@ -4,6 +4,8 @@
 
 const {summary, rounds} = data;
 const isPaid = summary.rewards.nakamoto > 0;
+// If no update has counted, the miners have no shares of the work.
+const hasDoneWork = summary.judgement.outcome !== 'no_updates';
 const kLeastShownShare = 1e-5;  // of the largest share; logarithmic axes end there
 
 // Whether one of these quantities is divided unequally among the miners.
@@ -55,13 +57,17 @@ function heldByRichest(curve, part) {
 function addLorenz() {
   const kinds = [['stake', 'run', 'solid', summary.stake], ['work', 'fourth', 'dashed', summary.work_share], ['rewards', 'third', 'dotted', summary.rewards]];
   // Work and rewards that follow the stake would lie on the same curve.
-  const curves = kinds.filter(([name]) => data.lorenz[name] && (name === 'stake' || !data.lorenz.stake || differ('stake', name))).map(([name, colour, dash, {gini}]) =>
-      ({...data.lorenz[name], what: `of the ${name}`, colour, dash, name: `${name} (Gini ${gini.toFixed(2)})`}));
+  const isShown = (name) => name === 'stake' || !data.lorenz.stake || differ('stake', name);
+  const curves = kinds.filter(([name]) => data.lorenz[name] && isShown(name) && (name !== 'work' || hasDoneWork))
+      .map(([name, colour, dash, {gini}]) =>
+        ({...data.lorenz[name], what: `of the ${name}`, colour, dash, name: `${name} (Gini ${decimals(gini, 2)})`}));
   const [part, partName] = summary.miners < 20 ? [0.5, 'half'] : [0.1, 'tenth'];
   const parts = curves.map((curve) => `${percent(heldByRichest(curve, part))} ${curve.what}`);
   const listed = parts.length > 1 ? `${parts.slice(0, -1).join(', ')} and ${last(parts)}` : parts[0];
+  let remark = hasDoneWork ? ', and about the same share of the work' : '';
+  if (curves.length > 1) remark = ', ranked separately for each';
   addChart('work-charts', {title: 'Inequality between miners', square: true,
-    gist: `The top ${partName} of the miners have ${listed}, ${curves.length > 1 ? 'ranked separately for each' : 'and about the same share of the work'}. The straight line is perfect equality.`,
+    gist: `The top ${partName} of the miners have ${listed}${remark}. The straight line is perfect equality.`,
     key: curves, option: (colours) => lorenzOption(colours, {curves})});
 }
 
@@ -69,8 +75,10 @@ function addGroups() {
   const colour = (row) => (row.honest ? 'run' : 'bad');
   const columns = [{head: 'Group', cell: (row) => row.name}, {head: 'Behaviour', wide: true, cell: (row) => row.honest ? 'honest' : element('span', {class: 'dishonest'}, row.behavior)},
                    {head: 'Miners', number: true, cell: (row) => count(row.miners)},
-                   {head: 'Stake', cell: (row) => shareBar(row.stake, colour(row))}, {head: 'Work', cell: (row) => shareBar(row.done, colour(row))}];
-  if (data.groups.some((row) => Math.abs(row.done - row.work) > 0.005)) columns.push({head: 'Assigned work', wide: true, cell: (row) => shareBar(row.work, colour(row))});
+                   {head: 'Stake', cell: (row) => shareBar(row.stake, colour(row))},
+                   {head: 'Work', cell: (row) => (hasDoneWork ? shareBar(row.done, colour(row)) : 'none')}];
+  if (hasDoneWork && data.groups.some((row) => Math.abs(row.done - row.work) > 0.005))
+    columns.push({head: 'Assigned work', wide: true, cell: (row) => shareBar(row.work, colour(row))});
   if (isPaid) columns.push({head: 'Rewards', cell: (row) => shareBar(row.rewards, colour(row))});
   if (data.groups.some((row) => row.slashed > 0)) columns.push({head: 'Stake slashed', cell: (row) => shareBar(row.slashed, 'bad')});
   const groups = data.groups_total > 30 ? [...data.groups].sort((a, b) => b.stake - a.stake).slice(0, 30) : data.groups;
@@ -94,7 +102,8 @@ function addMiners() {
       return group.honest ? group.name : element('span', {class: 'dishonest'}, `${group.name} (${group.behavior})`);
     }},
     number('Stake', (i) => significant(top.stake[i], 5), false), number('Share of stake', (i) => finePercent(top.stake_share[i])),
-    number('Shards', (i) => count(top.shards[i]), false), number('Quota', (i) => significant(top.quota[i], 5)), number('Share of work', (i) => finePercent(top.work_share[i])),
+    number('Shards', (i) => count(top.shards[i]), false), number('Quota', (i) => significant(top.quota[i], 5)),
+    ...(hasDoneWork ? [number('Share of work', (i) => finePercent(top.work_share[i]))] : []),
     onScreen('Computing time', (i) => duration(top.compute_s[i])), onScreen('Speed', (i) => withPrefix(top.speed_flops[i], 'flop/s')),
     onScreen('Latency', (i) => duration(top.latency_s[i])), onScreen('Bandwidth', (i) => withPrefix(top.bandwidth_bps[i], 'bit/s')),
   ];

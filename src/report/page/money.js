@@ -22,7 +22,8 @@ function addAgreement() {
   byId('money-charts').append(table({caption: 'How closely rewards follow other quantities', rows, columns: [
     {head: 'Compared with', cell: (row) => row[0]},
     {head: 'Share of the rewards that goes to other miners', cell: (row) => shareBar(row[1].distance / 2, 'soft')},
-    {head: 'Rank correlation', number: true, cell: (row) => hasRanks(row[2]) ? row[1].rank_correlation.toFixed(2) : '–'}]}));
+    {head: 'Rank correlation', number: true,
+     cell: (row) => hasRanks(row[2]) ? decimals(row[1].rank_correlation, 2) : '–'}]}));
 }
 
 function addRewardsAgainst(x, more = {}) {
@@ -38,7 +39,7 @@ function inequalityCurves() {
 
 function addInequalityOverTime() {
   const series = inequalityCurves();
-  const write = (x) => x.toFixed(2);
+  const write = (x) => decimals(x, 2);
   const moved = series.map((one) => `${one.name} from ${write(one.y[0])} in round ${count(one.x[0])} to ${write(last(one.y))}`).join(', ');
   addChart('money-charts', {title: 'Inequality over time', quantity: 'Gini coefficient', gist: `Gini coefficient: ${moved}. 0: all miners have the same, 1: one miner has everything.`, key: series,
     option: (colours) => lineOption(colours, {series, xName: 'round', write, xTitle: roundName})});
@@ -75,7 +76,8 @@ function addDelegation() {
 
 function addSplitting() {
   const {splitting} = summary;
-  const gain = (x) => x === undefined ? '–' : `${x.gain > 0 ? '+' : ''}${(100 * x.gain).toFixed(1)} %${x.standard_error === undefined ? '' : ` ± ${(100 * x.standard_error).toFixed(1)}`}`;
+  const margin = ({standard_error: error}) => (error === undefined ? '' : ` ± ${decimals(100 * error, 1)}`);
+  const gain = (x) => (x === undefined ? '–' : `${x.gain > 0 ? '+' : ''}${decimals(100 * x.gain, 1)} %${margin(x)}`);
   byId('money-tables').append(table({caption: 'Gain from taking part under several identities instead of one (± standard error)', rows: splitting, columns: [
     {head: 'Group', cell: (row) => row.group}, {head: 'Identities per miner', number: true, cell: (row) => count(row.identities)}, {head: 'Pairs of runs', number: true, wide: true, cell: (row) => count(row.pairs)},
     {head: 'Work', number: true, cell: (row) => gain(row.work)}, {head: 'Aggregation weight', number: true, cell: (row) => gain(row.say)}, {head: 'Rewards', number: true, cell: (row) => gain(row.pay)},

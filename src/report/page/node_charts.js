@@ -4,6 +4,7 @@
 
 const nodeCount = (n) => plural(n, 'node');
 function axisCount(n) {
+  if (Number.isInteger(n) && Number(n.toPrecision(3)) !== n) return count(n);
   if (n >= 1e6) return `${significant(n / 1e6)}M`;
   return n >= 1e3 ? `${significant(n / 1e3)}k` : significant(n);
 }
@@ -22,7 +23,7 @@ function writerOfMeasure(measure) {
 function addNodeChart(id, {title, gist, measure, series, key = series}) {
   const logY = measure.endsWith('_s') || measure === 'speed_up';
   const xTicks = data.nodes?.length > 1 && data.nodes.length <= 12 ? data.nodes : undefined;
-  addChart(id, {title, gist, key: lineKeys(key), option: (colours) => pointsOption(colours, {
+  addChart(id, {title, gist, key: [...lineKeys(key), ...lossKey(series)], option: (colours) => pointsOption(colours, {
     series, xName: 'nodes', logX: true, xTicks, logY, least: logY ? undefined : 0, writeX: axisCount,
     writeY: writerOfMeasure(measure), xTitle: (x) => nodeCount(Math.round(x))})});
 }

@@ -103,7 +103,6 @@ function addRun() {
 function fillFoot() {
   const code = (text) => element('code', {}, text);
   footLine('Digest ', code(summary.digest), `, seed ${summary.seed}. Another run of this configuration ${isWall ? 'under the virtual clock ' : ''}with the same build gives the same digest, with any number of threads.`);
-  footLine('To repeat the run, enter in this folder: ', code('stakemine run config.json'));
   fillOrigin(`${duration(summary.wall_time_s)} on ${plural(data.threads, 'thread')}`);
 }
 
@@ -126,7 +125,8 @@ const kContents = [
   ['classes', () => summary.scores || summary.data_by_miner, addClasses],
   ['tables', () => attack, addAttack],
   ['tables', () => data.groups.length > 1, addGroups],
-  ['work', () => differ('stake', 'work'), () => addScatter('work-charts', {title: 'Work and stake', x: 'stake', y: 'work', idle: 'got no work'})],
+  ['work', () => hasDoneWork && differ('stake', 'work'),
+   () => addScatter('work-charts', {title: 'Work and stake', x: 'stake', y: 'work', idle: 'got no work'})],
   ['work', () => [summary.stake, summary.work_share, ...(data.is_about_pay || attack ? [summary.rewards] : [])].some(({gini}) => gini > 0.05), addLorenz],
   ['money', () => isPaid && agreements().some(([, {distance}]) => distance > 0.04), addAgreement],
   ['money', () => isPaid && differ('done', 'rewards'), () => addRewardsAgainst('work', {x: 'work that was done', across: data.scatter.done})],
@@ -157,6 +157,7 @@ tryToDraw(() => fillHead({title: summary.description, story: data.story, notice:
   kicker: ['run', plural(summary.miners, 'miner'), `seed ${summary.seed}`, isWall ? 'on real threads' : 'in simulated time']}));
 for (const word of document.querySelectorAll('.time-word')) word.textContent = isWall ? 'real' : 'simulated';
 tryToDraw(addCardsOfFindings);
+tryToDraw(addCardsOfRoundTime);
 // The sections that answer the config's question come first.
 const leading = data.is_about_pay ? ['money', 'work'] : hasModel ? [] : ['own-work', 'time', 'faults'];
 byId('joining').before(...leading.map(byId));

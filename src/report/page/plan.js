@@ -27,7 +27,7 @@ function addCurve(id) {
     {name: 'limit', colour: 'bad', dash: 'dashed', symbol: 'none',
      points: [attempts[0], last(attempts)].map((attempt) => ({x: attempt.value, y: data.limit}))},
   ];
-  const key = [{name: series[0].name, colour: 'good', symbol: 'rect'}, ...lineKeys(series.slice(1))];
+  const key = lineKeys(series);
   for (const attempt of tested) {
     const mark = attempt === data.advised ? {name: 'the answer in its test', colour: 'good', symbol: 'circle'} :
       {name: 'rejected in its test', colour: 'bad', symbol: 'triangle'};
@@ -40,7 +40,7 @@ function addCurve(id) {
     title: capitalised(searched.label), quantity: searched.label,
     gist: `Each point of the line is the mean of ${plural(data.seeds, 'seed')}. ` +
       `Where they differ, a bar spans the lowest and the highest.${lossNote(measured.map(pointOf))}`,
-    key,
+    key: [...key, ...lossKey(series)],
     option: (colours) => pointsOption(colours, {
       series, xName: data.pointer, writeX: writeValue, writeY: writeFigure,
       xTitle: (x) => attemptAt(x)?.label ?? writeValue(x),
@@ -66,6 +66,6 @@ function addAttempts() {
 
 const unfinished = data.outcome === 'unfinished';
 tryToDraw(() => fillHead({title: '', kicker: ['plan'],
-  story: unfinished ? ['Repeat the command with --resume to continue the search.'] : [], notice: unfinished}));
+  story: unfinished ? ['To continue the search, repeat your command with --resume.'] : [], notice: unfinished}));
 drawParts(addAttempts, showBelowAnswer);
 finishStudy('The complete configuration, with the preferred end of the range');

@@ -15,16 +15,30 @@ const resultCell = (text) => (text.startsWith('--set ') ? element('code', {}, te
 const commandList = (commands) => element('ol', {class: 'small'},
     ...commands.map((command, i) => (command ? element('li', {value: String(i + 1)}, resultCell(command)) : null)));
 
+const kWhereToEnter = 'enter in the folder of this page';
+const commandNode = (command) => element('code', {class: 'command'}, command);
+
+// The conclusions of earlier releases have no exact rows.
+function resultTable({topic, text, heads, numbers, rows, exact_rows: exactRows = rows, has_commands: hasCommands}) {
+  const columns = heads.map((head, i) =>
+    ({head, number: numbers[i], cell: (row) => resultCell(rows[row][i]), value: (row) => exactRows[row][i]}));
+  if (hasCommands) columns.pop();
+  if (hasCommands) columns.unshift({head: '#', number: true, cell: (row) => String(row + 1)});
+  // The label names the table's file. A caption such as "30 of 49 cells" would be a poor name.
+  const label = /^\p{L}/u.test(text) ? text : `${topic}: ${text || heads[0]}`;
+  return table({caption: capitalised(text), label, rows: [...rows.keys()], columns});
+}
+
 function resultNodes(parts) {
   const nodes = [];
-  for (const {topic, rank, label, text, heads, numbers, rows, has_commands: hasCommands} of parts) {
+  for (const part of parts) {
+    const {topic, rank, label, text, rows} = part;
     const words = text.startsWith('--set ') || topic === 'command' ? [element('code', {}, text)] : withNames(text);
     if (rows) {
-      const columns = heads.map((head, i) => ({head, number: numbers[i], cell: (row) => resultCell(row[i])}));
-      if (hasCommands) columns.pop();
-      if (hasCommands) columns.unshift({head: '#', cell: (row) => String(rows.indexOf(row) + 1)});
-      nodes.push(table({caption: capitalised(text), label: text || `${topic}: ${heads[0]}`, rows, columns}));
-      if (hasCommands) nodes.push(commandList(rows.map((row) => row.at(-1))));
+      nodes.push(resultTable(part));
+      if (part.has_commands) nodes.push(commandList(rows.map((row) => row.at(-1))));
+    } else if (topic === 'command' && !part.is_python) {
+      nodes.push(element('p', {class: 'small'}, `To run it, ${kWhereToEnter}: `, commandNode(text)));
     } else if (label) {
       if (nodes.at(-1)?.tagName !== 'DL') nodes.push(element('dl', {class: 'facts'}));
       nodes.at(-1).append(element('dt', {}, label), element('dd', {}, ...words));

@@ -2,11 +2,29 @@
 // Arranges the page of a run after it is filled: a chart comes first, and no half of the page stays empty.
 'use strict';
 
+// These rows of the result explain the round time. They stand beside it, unless the run has another question.
+const kRowsOfRoundTime = ['critical path', 'parallel efficiency', 'waited for'];
+const explainsRoundTime = ({rank, label}) =>
+  !hasModel && !data.is_about_pay && rank === 'line' && kRowsOfRoundTime.includes(label);
+
+// A card has the first entry of a row as its value, and the others as its note. The causes are too long for that.
+function addCardsOfRoundTime() {
+  for (const {label, text} of data.result.parts.filter(explainsRoundTime)) {
+    const [first, ...others] = text.split(', ');
+    if (label === 'waited for') {
+      byId('cards').after(element('p', {class: 'lone-row', id: 'causes'}, 'Waited for: ', ...withNames(text)));
+    } else {
+      addCard(capitalised(label), first, others.join(', '));
+      byId('cards').lastChild.classList.toggle('roomy', label === 'critical path');
+    }
+  }
+}
+
 // The result of a run, without what the head of the page and its sections say already.
 function resultOfRunPage({parts}) {
   const hasOwnTable = ({topic, heads}) => (topic === 'pay' && heads?.[0] === 'group' && data.groups.length > 1) ||
       (summary.faults && ['faults', 'losses'].includes(topic));
-  const shown = parts.filter(({topic}) => topic !== 'description')
+  const shown = parts.filter((part) => part.topic !== 'description' && !explainsRoundTime(part))
       .map((part) => (part.rank === 'line' && hasOwnTable(part) ? {...part, rank: 'detail'} : part));
   const isRounds = ({topic}) => topic === 'rounds';
   return {title: '', parts: [...shown.filter(isRounds), ...shown.filter((part) => !isRounds(part))]};

@@ -91,6 +91,10 @@ function curveAsWritten(points, key) {
   return {name: 'as written', colour: 'run', points: data.decision.is_as_written ? withDecidedSize(points, data.decision, key) : points};
 }
 
+// A line of the decision may have the same name as its diamond.
+const keyOfSizes = (marks) =>
+  marks.map((mark) => ({...mark, name: mark.name === 'decision' ? 'decided size' : `size ${mark.name}`}));
+
 // The decided settings are drawn at every size. A larger mark shows the promise, which has other seeds.
 // The titles are also the names of exported figures, so they equal those of addAdvisedCharts().
 function addDecision() {
@@ -103,7 +107,8 @@ function addDecision() {
   if (data.throughput) addThroughput(id, lines, curves('throughput'));
   const measure = data.target ? 'time_to_target_s' : 'round_time_s';
   const written = curveAsWritten(withLosses(measure).map((point, i) => (!data.target || reachesTarget(i) ? point : {x: point.x, y: null})), 'time_s');
-  addNodeChart(id, {title: data.target ? 'Time to the target with the advice' : 'Round time with the advice', measure, key: [written, ...promises],
+  addNodeChart(id, {title: data.target ? 'Time to the target with the advice' : 'Round time with the advice', measure,
+    key: [written, ...curves('time_s'), ...keyOfSizes(promises)],
     gist: 'A diamond marks the decided size, with its time on new seeds. The listed sizes have the seeds of the table.', series: [...promises, written, ...curves('time_s')]});
   if (curves('time_s').length) addDecidedTimes(curves('time_s'), written, measure);
   if (data.target || !speedUps.length || !curves('speed_up').length) return;
@@ -116,7 +121,9 @@ function addThroughput(id, lines, curves) {
   const points = data.throughput.as_written.map(({nodes: x, throughput: y, loss}) => ({x, y, loss}));
   const written = curveAsWritten(points, 'throughput');
   const marks = lines.map(([name, {nodes: x, throughput: y}, colour]) => ({name, colour, symbol: 'diamond', size: 16, line: false, points: [{x, y}]}));
-  addNodeChart(id, {title: 'Throughput with the advice', measure: data.throughput.counts_flop ? 'useful_flop_rate' : 'useful_rate', key: [written, ...marks],
+  addNodeChart(id, {title: 'Throughput with the advice',
+    measure: data.throughput.counts_flop ? 'useful_flop_rate' : 'useful_rate',
+    key: [written, ...curves, ...keyOfSizes(marks)],
     gist: `Useful ${data.throughput.counts_flop ? 'work' : 'shards'} in a second. The job grows with the nodes, so the best size has the highest throughput.`, series: [...marks, written, ...curves]});
 }
 
@@ -190,7 +197,8 @@ function addParts(id) {
   const whole = nodes.map((_, i) => parts.reduce((sum, part) => sum + part.times[i], 0) || 1);
   for (const part of parts) part.values = part.times.map((t, i) => t / whole[i]);
   addChart(id, {title: 'What takes the time of a round', quantity: 'share of a round', key: parts, gist: 'The critical path at each size, by activity.',
-    option: (colours) => stackOption(colours, {categories: nodes.map(axisCount), parts, xName: 'nodes', write: (i, k) => `${duration(parts[k].times[i])} (${percent(parts[k].values[i])})`})});
+    option: (colours) => stackOption(colours, {categories: nodes, writeCategory: axisCount, parts, xName: 'nodes',
+      write: (i, k) => `${duration(parts[k].times[i])} (${percent(parts[k].values[i])})`})});
 }
 
 function addHub(id) {
@@ -259,7 +267,8 @@ function addTables() {
     cost('Messages per second', 'messages_a_second', (x) => withPrefix(x, '/s')), cost('Per miner and round', 'ns_a_miner_and_round', (x) => duration(x * 1e-9), false)]}));
   const laws = [];
   const law = (name, fitted, parameters) => {
-    for (const [key, word, write] of parameters) if (fitted && fitted[key]) laws.push({name, parameter: word, text: interval(fitted[key], write)});
+    for (const [key, word, write] of parameters)
+      if (fitted && fitted[key]) laws.push({name, parameter: word, estimate: fitted[key], write});
   };
   const plain = (x) => significant(x);
   law('Universal scalability law', fits.universal,
@@ -267,7 +276,8 @@ function addTables() {
   law('Amdahl’s law', fits.amdahl, [['per_node', 'speed-up of a single node, γ', plain], ['serial_share', 'serial share', plain]]);
   for (const growth of fits.growth) law(`Growth of real time, ${growth.threads === 'all' ? 'all cores' : plural(Number(growth.threads), 'thread')}`, growth.law, [['exponent', 'exponent of the number of nodes', plain]]);
   if (laws.length) details.append(table({caption: 'Fitted laws, with 95 % intervals (fits.csv, times_fits.csv)', rows: laws, columns: [
-    {head: 'Law', cell: (row) => row.name}, {head: 'Parameter', cell: (row) => row.parameter}, {head: 'Value', number: true, cell: (row) => row.text}]}));
+    {head: 'Law', cell: (row) => row.name}, {head: 'Parameter', cell: (row) => row.parameter},
+    {head: 'Value', number: true, cell: (row) => interval(row.estimate, row.write)}]}));
 }
 
 const headOfPage = {title: data.title, kicker: ['node-count scaling', `seed ${data.seed}`], story: data.story, notice: data.notice, result: resultForCaller()};

@@ -7,6 +7,9 @@ const quantileName = (q) => q === 1 ? 'longest' : `p${significant(q * 100, 6)}`;
 const rate = (x) => withPrefix(x, '/s');
 const timerCells = cells.filter((cell) => cell.counts_timers).length;
 const events = timerCells === 0 ? 'Messages' : timerCells === cells.length ? 'Timers' : 'Messages or timers';
+// A test of a network times only some of its runs, and its rate is that of their rounds.
+const hasTimedRuns = cells.some((cell) => cell.timed_s > 0);
+const rateName = `${events} per second${hasTimedRuns ? ' of the timed rounds' : ''}`;
 const isComparison = data.first_test !== undefined;
 const ofTest = (one) => (isComparison ? `${one.test}: ` : '');
 const label = (cell) => `${ofTest(cell)}${plural(cell.nodes, 'node')}, ${plural(cell.threads, 'thread')}`;
@@ -37,7 +40,7 @@ function addThroughput() {
     const drawn = series(value);
     addChart(id, {title, gist, key: lineKeys(drawn), option: (colours) => pointsOption(colours, {series: drawn, xName: x, logX: true, xTicks, writeX: axisCount, writeY: write, xTitle: (n) => plural(n, x.slice(0, -1)), ...more})});
   };
-  add(`${events} per second`, (cell) => cell.messages_a_second, rate, 'The rate of each test, in real time.');
+  add(rateName, (cell) => cell.messages_a_second, rate, 'The rate of each test, in real time.');
   const k = quantiles.indexOf(0.99);
   if (cells.every((cell) => cell.corrected_latency_s[k] > 0))
     add('Latency, 99th percentile', (cell) => cell.corrected_latency_s[k], duration, `The ${measuredTime}, corrected for coordinated omission.`, {logY: true});
@@ -45,7 +48,10 @@ function addThroughput() {
   if (!timed.length) return;
   const courses = timed.map((cell, i) => ({name: label(cell), ...styleAt(i),
     points: cell.course.map((part) => ({x: part.elapsed_s, y: part.messages_a_second}))}));
-  addChart(id, {title: `${events} per second over time`, quantity: `${events.toLowerCase()} per second`, gist: 'It is the same rate as in the table. A falling curve means that work piles up.', key: lineKeys(courses),
+  const gist = hasTimedRuns ?
+    'Each point is the rate of the rounds that were timed since the point before. The table has that of all together.' :
+    'It is the same rate as in the table. A falling curve means that work piles up.';
+  addChart(id, {title: `${events} per second over time`, quantity: rateName.toLowerCase(), gist, key: lineKeys(courses),
     option: (colours) => pointsOption(colours, {series: courses, xName: 'seconds', writeX: (x) => significant(x), writeY: rate, xTitle: (x) => `after ${duration(x)}`})});
 }
 
@@ -58,7 +64,10 @@ function addTables() {
   byId(id).append(sortableTable({caption: 'Runs (stress.csv)', rows: cells, rowClass: (cell) => (cell.clean ? '' : 'bad'), columns: [
     ...test, column('Nodes', (cell) => cell.nodes, count, false), column('Threads', (cell) => cell.threads, count, false), column(events, (cell) => cell.messages, count),
     ...(cells.some((cell) => cell.offered_a_second) ? [column('Offered per second', (cell) => cell.offered_a_second, rate)] : []),
-    column(`${events} per second`, (cell) => cell.messages_a_second, rate, false),
+    ...(hasTimedRuns ? [column('Duration', (cell) => cell.elapsed_s, duration),
+                        column('Timed messages', (cell) => cell.timed_messages, count),
+                        column('Timed rounds took', (cell) => cell.timed_s, duration)] : []),
+    column(rateName, (cell) => cell.messages_a_second, rate, false),
     ...spread.map(([head, end]) => column(head, (cell) => spreadOf(cell, (one) => one.messages_a_second)[end], rate)),
     ...quantiles.map((q, i) => column(quantileName(q), (cell) => cell.corrected_latency_s[i], duration)),
     column('p99, uncorrected', (cell) => cell.latency_s[quantiles.indexOf(0.99)], duration)]}));
@@ -73,9 +82,30 @@ function addTables() {
 
 function addInvariants() {
   addPart('invariants', 'Invariants', 'The test keeps its own records of all messages sent and received, and compares them.');
-  byId('invariants-tables').append(table({caption: 'Checked invariants', rows: looked, rowClass: (one) => (one.broken ? 'bad' : ''), columns: [
+  byId('invariants-tables').append(table({caption: 'Checked invariants', rows: [...new Set([...broken, ...looked])],
+    rowClass: (one) => (one.broken ? 'bad' : ''), columns: [
     {head: 'Invariant', cell: (one) => ofTest(one) + one.name}, {head: 'Checks', number: true, cell: (one) => count(one.checks)}, {head: 'Violations', number: true, cell: (one) => count(one.broken)},
     {head: 'First examples', cell: (one) => one.examples.join('; ')}]}));
+}
+
+// Says what the rates of a network count.
+function explainRate() {
+  if (!hasTimedRuns) return;
+  const sum = (key) => cells.reduce((total, cell) => total + (cell[key] ?? 0), 0);
+  const [messages, seconds] = [sum('messages'), sum('elapsed_s')];
+  const amounts = `: ${plural(sum('timed_messages'), 'message')} in ${duration(sum('timed_s'))}. With its checks, ` +
+      `the test took ${duration(seconds)}, which is ${significant(messages / seconds)} messages per second`;
+  const text = `A rate counts only the rounds that were timed${isComparison ? '' : amounts}.`;
+  byId('story').after(element('p', {class: 'small', id: 'rate-note'}, text));
+}
+
+// The violations are the answer of a failed test, so they stand before all figures.
+function showViolationsFirst() {
+  byId('cards').parentNode.before(byId('invariants'));
+  if (!data.replay_command) return;
+  const [program] = data.repeat?.command.split(' ') ?? ['stakemine'], [size] = / --nodes \d+/.exec(data.replay_command);
+  byId('invariants').append(element('p', {class: 'small'}, `To replay the failed run, ${kWhereToEnter}: `,
+      commandNode(`${program} stress config.json${size} --replay recording.csv`)));
 }
 
 const failedLimits = data.failed_limits ?? [];
@@ -83,6 +113,7 @@ const chaos = data.chaos_seed === undefined ? [] : [`chaos ${data.chaos_seed}`];
 tryToDraw(() => fillHead({title: data.title, kicker: isComparison ? ['stress test', 'comparison'] : ['stress test', data.load, `seed ${data.seed}`, ...chaos],
   story: data.result ? [] : [...failedLimits.map((one) => `It failed on ${one}.`), ...(data.kept_limits ?? []).map((one) => `It did not fail on ${one}.`)],
   notice: broken.length > 0 || data.interrupted}));
-drawParts(addThroughput, showBelowAnswer, addTables, addInvariants);
+drawParts(explainRate, addThroughput, showBelowAnswer, addTables, addInvariants);
+if (broken.length) drawParts(showViolationsFirst);
 footLine('Times and rates depend on this computer and on this run. The invariants must hold on every computer.');
 finishStudy('The complete configuration, default values included');

@@ -15,8 +15,9 @@ function axisEnds({unit}, values) {
   return {isShare: ['share', 'score'].includes(unit) && values.every((y) => y >= 0 && y <= 1 + 1e-9), least: isSigned ? undefined : 0};
 }
 
-// Legend entries that show a line, without the marks of its points.
-const lineKeys = (series) => series.map(({name, colour, dash = 'solid'}) => ({name, colour, dash}));
+// The legend of these series. It shows a line without the marks of its points, or else the mark.
+const lineKeys = (series) => series.map(({name, colour, dash = 'solid', symbol, line}) =>
+  (line === false ? {name, colour, symbol} : {name, colour, dash}));
 
 // Adds a section. Returns the id of the element for its charts, which stand two in a row.
 function addPart(id, title, note = '') {

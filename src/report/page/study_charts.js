@@ -39,21 +39,26 @@ const lossNote = (points) => (points.some((p) => p.loss) ? ' A ring marks runs t
 const withLoss = (text, loss) => (loss ? `${text} (${loss})` : text);
 const shortLoss = (loss) => loss.replace(' of the shards', '');
 
-// A label right of `middle` ends at its ring, so that the edge of the chart does not cut it off.
-function lossMarks(colours, points, middle) {
-  const label = {show: points.length <= 12, position: 'top', align: 'left', offset: [-6, 0], color: colours.ink, fontSize: 11,
-                 formatter: ({dataIndex}) => shortLoss(points[dataIndex].loss)};
-  return {type: 'scatter', silent: true, z: 30, clip: false, symbolSize: 15, label, labelLayout: {hideOverlap: true},
-          itemStyle: {color: 'transparent', borderColor: colours.ink, borderWidth: 1.5, opacity: 1},
-          data: points.map((p) => ({value: [p.x, p.y], label: p.x > middle ? {align: 'right', offset: [6, 0]} : {}}))};
+// The entry of a legend for the rings of these series, if they have any. A label at each ring would cover the lines.
+function lossKey(series) {
+  const losses = series.flatMap((one) => one.points.filter((p) => p.y !== null && p.loss).map((p) => p.loss));
+  if (!losses.length) return [];
+  const amountOf = (loss) => Number(/[\d.]+/.exec(loss));
+  losses.sort((a, b) => amountOf(a) - amountOf(b));
+  const [least, most] = [losses[0], losses.at(-1)];
+  const name = least === most ? most : `${least.replace(/ of the .*/, '')} to ${most}`;
+  return [{name, colour: 'ink', symbol: 'ring'}];
+}
+
+function lossMarks(colours, points) {
+  return {type: 'scatter', silent: true, z: 30, clip: false, symbolSize: 15, data: points.map((p) => [p.x, p.y]),
+          itemStyle: {color: 'transparent', borderColor: colours.ink, borderWidth: 1.5, opacity: 1}};
 }
 
 // bands: draws intervals as a band along the line instead of error bars, if the line has more than one point.
 // series: [{name, colour, dash, points: [{x, y, low, high}], line: false | true, symbol}], drawn with the first on top. A line has a gap where y is null.
 function pointsOption(colours, {series, xName, writeX, writeY, writeAxis = writeY, logX = false, logY = false, isShare = false, least, bands = false, xTitle = writeX, xTicks}) {
   const drawn = [];
-  const across = series.flatMap((one) => one.points.map((p) => p.x)).sort((a, b) => a - b);
-  const middle = logX ? Math.sqrt(across[0] * across.at(-1)) : (across[0] + across.at(-1)) / 2;
   series.forEach((one, i) => {
     const isDrawn = (p) => p.y !== null && (!logY || p.y > 0), known = one.points.filter(isDrawn);
     const line = one.line !== false;
@@ -62,7 +67,7 @@ function pointsOption(colours, {series, xName, writeX, writeY, writeAxis = write
       showSymbol: one.symbol !== 'none', symbol: one.symbol || 'circle', symbolSize: one.size || 7,
       lineStyle: {width: line ? 2.2 : 0, type: kDashes[one.dash || 'solid'].length ? kDashes[one.dash] : 'solid'},
     });
-    if (known.some((p) => p.loss)) drawn.push(lossMarks(colours, known.filter((p) => p.loss), middle));
+    if (known.some((p) => p.loss)) drawn.push(lossMarks(colours, known.filter((p) => p.loss)));
     const spread = known.filter((p) => finite(p.low) !== null && finite(p.high) !== null);
     if (!spread.length) return;
     const encode = {x: 0, y: logY ? [2] : [1, 2]};
@@ -101,8 +106,9 @@ function dotOption(colours, {options, series, write, log, isShare, least}) {
     const line = (x1, y1, x2, y2) => ({type: 'line', shape: {x1, y1, x2, y2}, style});
     const ends = [api.value(2), api.value(3)].map((value) => (log && value <= 0 ? params.coordSys.x : Math.max(params.coordSys.x, place(value)[0])));
     const ring = {type: 'circle', shape: {cx: x, cy: y, r: 8}, style: {fill: 'none', stroke: colours.ink, lineWidth: 1.5}};
-    const {loss} = one.points[api.value(0)], side = x > params.coordSys.x + 0.8 * params.coordSys.width ? -1 : 1;
-    const words = {type: 'text', style: {text: shortLoss(loss ?? ''), x: x + side * 11, y, fill: colours.ink, fontSize: 11,
+    const {loss} = one.points[api.value(0)], side = ends[1] > params.coordSys.x + 0.75 * params.coordSys.width ? -1 : 1;
+    const beside = side > 0 ? Math.max(x + 11, ends[1] + 4) : Math.min(x - 11, ends[0] - 4);
+    const words = {type: 'text', style: {text: shortLoss(loss ?? ''), x: beside, y, fill: colours.ink, fontSize: 11,
                                          align: side > 0 ? 'left' : 'right', verticalAlign: 'middle'}};
     const marks = loss ? [ring, words] : [];
     return {type: 'group', children: [...marks, line(ends[0], y, ends[1], y), ...ends.map((end) => line(end, y - 3, end, y + 3)), {...shapes[one.symbol](x, y), style}]};
@@ -125,14 +131,21 @@ function dotOption(colours, {options, series, write, log, isShare, least}) {
 }
 
 // Stacked bars of shares, one bar per category. parts: [{name, colour, values}].
-function stackOption(colours, {categories, parts, xName, write}) {
+function stackOption(colours, {categories, writeCategory, parts, xName, write}) {
   return {
     ...baseOption(colours, {trigger: 'axis', axisPointer: {type: 'shadow'}, formatter: (shown) => hint(colours,
         shown[0].name, shown.map((p) => ({name: p.seriesName, text: write(p.dataIndex, p.seriesIndex), colour: parts[p.seriesIndex].colour})))}),
-    xAxis: axis(colours, {axis: {type: 'category', data: categories, name: xName, axisTick: {show: false}}, label: {interval: 0}}),
+    xAxis: axis(colours, {axis: {type: 'category', data: categories, name: xName, axisTick: {show: false}},
+                          label: {interval: 0, formatter: (category) => writeCategory(Number(category))}}),
     yAxis: axis(colours, {axis: {type: 'value', min: 0, max: 1, axisLine: {show: false}}, label: {formatter: finePercent}}),
     series: parts.map((part) => ({type: 'bar', stack: 'whole', name: part.name, color: colours[part.colour], data: part.values, barCategoryGap: '35%'})),
   };
+}
+
+// A label of a heat map shrinks until it fits its cell.
+function fittedLabel({rect: cell, labelRect: label}) {
+  const kFontSize = 11, scale = Math.min(1, (cell.width - 4) / label.width, (cell.height - 2) / label.height);
+  return {fontSize: Math.floor(2 * kFontSize * scale) / 2};
 }
 
 // rows, columns: labels; cells: [column, row, value]. The colour follows the value, or its logarithm if values differ by more than a factor of 30.
@@ -142,6 +155,7 @@ function heatOption(colours, {columns, rows, cells, xName, yName, write, lossAt}
   const scale = isWide(values, 30) ? Math.log : (x) => x;
   const place = (x) => high > low ? (scale(x) - scale(low)) / (scale(high) - scale(low)) : 0;
   const few = columns.length <= 12 && rows.length <= 24;
+  const labelOf = ({value}) => `${write(value[2])}\n${shortLoss(lossAt(...value))}`.trim();
   return {
     ...baseOption(colours, {trigger: 'item', formatter: (p) => hint(colours,
         `${xName} ${columns[p.value[0]]}, ${yName} ${rows[p.value[1]]}`, [{name: 'mean', text: withLoss(write(p.value[2]), lossAt(...p.value))}])}),
@@ -149,8 +163,11 @@ function heatOption(colours, {columns, rows, cells, xName, yName, write, lossAt}
     visualMap: {min: 0, max: 1, dimension: 3, calculable: false, orient: 'horizontal', left: 'center', bottom: 0, itemHeight: 100, itemWidth: 12,
                 text: [write(high), write(low)], textStyle: {color: colours.label, fontSize: 12}, inRange: {color: [colours.line, colours.run]}},
     xAxis: axis(colours, {axis: {type: 'category', data: columns, name: xName, axisTick: {show: false}}, label: categoryLabels(columns)}),
-    yAxis: axis(colours, {axis: {type: 'category', data: rows, name: yName, ...nameOnTop(colours), axisTick: {show: false}}}),
-    series: [{type: 'heatmap', labelLayout: {hideOverlap: true}, itemStyle: {borderColor: colours.paper, borderWidth: few ? 1 : 0}, label: {show: few, fontSize: 11, formatter: (p) => `${write(p.value[2])}\n${shortLoss(lossAt(...p.value))}`.trim()},
+    yAxis: axis(colours, {axis: {type: 'category', data: rows, name: yName, ...nameOnTop(colours),
+                                 axisTick: {show: false}},
+                          label: few ? {interval: 0, hideOverlap: false} : {}}),
+    series: [{type: 'heatmap', labelLayout: fittedLabel, label: {show: few, fontSize: 11, formatter: labelOf},
+              itemStyle: {borderColor: colours.paper, borderWidth: few ? 1 : 0},
               data: cells.filter((cell) => cell[2] !== null).map((cell) => ({value: [...cell, place(cell[2])], itemStyle: lossAt(...cell) ? {borderColor: colours.ink, borderWidth: 1.5} : {}, label: {color: place(cell[2]) > 0.5 ? colours.paper : colours.ink}}))}],
   };
 }

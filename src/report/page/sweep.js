@@ -50,7 +50,8 @@ function curveChart(id, measure, {x, lines}, fixed, title) {
   const least = all.reduce((a, b) => (b.y < a.y ? b : a)), most = all.reduce((a, b) => (b.y > a.y ? b : a));
   const logY = isWide(all.map((p) => p.y), 100);
   addChart(id, {title, name: title === titleOf(measure) ? heading(measure.name) : `${heading(measure.name)}, ${title}`, quantity: labelOf(measure),
-    key: numeric ? lineKeys(series) : series, rows: numeric ? 0 : along.labels.length * Math.max(1.6, series.length * 0.7),
+    key: numeric ? [...lineKeys(series), ...lossKey(series)] : series,
+    rows: numeric ? 0 : along.labels.length * Math.max(1.6, series.length * 0.7),
     gist: `From ${label(least)} to ${label(most)}.${logY ? ' Logarithmic scale.' : ''}${missingNote(means)}${lossNote(all)}`,
     option: (colours) => numeric ?
       pointsOption(colours, {series, bands: true, xName: word(along.name), logX: log, logY, ...ends, writeX: writeValue(along), writeY: write, xTitle: (v) => `${word(along.name)} ${writeValue(along)(v)}`}) :
@@ -65,7 +66,10 @@ function heatMap(id, measure, [down, across], fixed, title) {
   const lossAt = (c, r) => lossOf(measure, fixed + r * strides[down] + c * strides[across]);
   if (!varies(means) && !known.some((cell) => lossAt(...cell))) return addFlat(id, title, means, write);
   const name = (cell) => `${withLoss(write(cell[2]), lossAt(...cell))} at ${axes[across].name} ${axes[across].labels[cell[0]]}, ${axes[down].name} ${axes[down].labels[cell[1]]}`;
-  addChart(id, {title, name: heading(measure.name), square: true, gist: `Mean values, from ${name(known.reduce((a, b) => (b[2] < a[2] ? b : a)))} to ${name(known.reduce((a, b) => (b[2] > a[2] ? b : a)))}.${missingNote(means)}`,
+  const least = known.reduce((a, b) => (b[2] < a[2] ? b : a)), most = known.reduce((a, b) => (b[2] > a[2] ? b : a));
+  const rowCount = axes[down].labels.length, isTall = rowCount > 12 && rowCount <= 24;
+  addChart(id, {title, name: heading(measure.name), square: true, rows: isTall ? rowCount + 4 : 0,
+    gist: `Mean values, from ${name(least)} to ${name(most)}.${missingNote(means)}`,
     option: (colours) => heatOption(colours, {columns: axes[across].labels, rows: axes[down].labels, cells, xName: word(axes[across].name), yName: word(axes[down].name), write, lossAt})});
 }
 
@@ -96,7 +100,8 @@ const bracketed = (measure, name, cell, write) => at(measure, `${name}_low`, cel
 
 function commandOf(cell) {
   if (cell >= data.commands.length) return element('span', {}, `see cell ${count(data.cell[cell])} in sweep.csv`);
-  const command = element('details', {class: 'inline'}, element('summary', {}, 'command'), element('code', {}, data.commands[cell]));
+  const command = element('details', {class: 'inline'}, element('summary', {}, 'command'),
+      commandNode(data.commands[cell]));
   if (!data.runs_kept) return command;
   const folder = `runs/cell-${data.cell[cell]}-seed-${data.first_seed}`;
   // The hub shows this page in a sandbox, from which no other file can be opened.
@@ -125,10 +130,18 @@ function cellTable(measure, limit) {
   return sortableTable({columns, limit, label: word(measure.name), rows: Array.from({length: shownCells}, (_, cell) => cell), rowClass: (cell) => data.cell[cell] === data.baseline_cell ? 'own' : ''});
 }
 
+// The stored conclusions of earlier releases have the paths with which the sweep was started.
+function howToRepeatCell({base_of_commands: base} = data) {
+  const start = 'To repeat the run of a cell with the first seed, take the command in the last column, and';
+  if (!base) return `${start} enter it where the sweep was started.`;
+  if (base.begins_at_page) return `${start} enter it in the folder of this page.`;
+  return `${start} enter it in the folder of ${base.shown_paths[0]}. A page does not name your other folders.`;
+}
+
 function addTables() {
   const details = addDetails('All cells');
   details.append(element('p', {}, `Mean over the seeds with its intervals, and the paired difference from the baseline (${data.baseline}, in bold). Click a column head to sort. ` +
-      'summary.csv has all of these values, and sweep.csv has every run. The command in the last column repeats the run of a cell with the first seed.'));
+      'summary.csv has all of these values, and sweep.csv has every run. ' + howToRepeatCell()));
   const choice = element('select', {id: 'measure-choice', 'aria-label': 'Measure'});
   measures.forEach((measure, i) => choice.append(element('option', {value: String(i)}, labelOf(measure))));
   const place = element('div'), more = element('button', {type: 'button', class: 'more'}, 'Show more');

@@ -7,44 +7,61 @@ const plural = (n, noun) => `${count(n)} ${noun}${n === 1 ? '' : 's'}`;
 
 const numberFormats = [];  // by the number of digits; creating one takes much longer than using it
 
+// While this is set, the functions below do not round. A table writes its cells like that for its CSV file.
+let writesAllDigits = false;
+const allDigits = (x) => String(Number(x.toPrecision(15)));
+
+function withAllDigits(write) {
+  writesAllDigits = true;
+  try {
+    return write();
+  } finally {
+    writesAllDigits = false;
+  }
+}
+
+// Rounds as the program does (text/wording.cpp): a number exactly between two others goes to the even one.
+function decimals(x, places) {
+  if (writesAllDigits) return allDigits(x);
+  const isHalfway = /50{30}$/.test(x.toFixed(places + 31)), scale = 10 ** places;
+  return (isHalfway ? 2 * Math.round(x * scale / 2) / scale : x).toFixed(places);
+}
+
 function significant(x, digits = 3) {
   if (!Number.isFinite(x)) return String(x);
+  if (writesAllDigits) return allDigits(x);
   if (x !== 0 && (Math.abs(x) < 0.9995e-4 || Math.abs(x) >= 1e9)) return Number(x.toPrecision(digits)).toExponential();
   return (numberFormats[digits] ??= new Intl.NumberFormat('en-US', {maximumSignificantDigits: digits})).format(x);
 }
 
 function percent(share) {
+  if (writesAllDigits) return finePercent(share);
   // A sum of shares may differ from 0 or 1 by a rounding error.
   if (Math.abs(share) < 1e-9 || Math.abs(share - 1) < 1e-9) return `${Math.round(share) * 100} %`;
   if (share > 0 && share < 0.0005) return 'under 0.1 %';
   if (share < 1 && share > 0.9995) return 'over 99.9 %';
-  return `${(share * 100).toFixed(1)} %`;
+  return `${decimals(share * 100, 1)} %`;
 }
 
 // Three significant digits, for axes and for the small shares of single miners.
 const finePercent = (share) => `${significant(share * 100)} %`;
 
 function points(difference) {
-  const number = Math.abs(difference * 100).toFixed(1);
+  const number = decimals(Math.abs(difference * 100), 1);
   return `${number} ${number === '1.0' ? 'point' : 'points'}`;
 }
 
-function twoParts(seconds, large, largeName, small, smallName) {
-  const parts = Math.round(seconds / small), perLarge = large / small;
-  const rest = parts % perLarge;
-  return `${Math.floor(parts / perLarge)} ${largeName}` + (rest ? ` ${rest} ${smallName}` : '');
-}
+// The units of time, each with its size and the least time that it is used for. They are those of answer/choice.cpp, so
+// that a time has the same text in a card, a table and a chart.
+const kTimeUnits = [['d', 86400, 864e3], ['h', 3600, 36e3], ['min', 60, 600], ['s', 1, 1], ['ms', 1e-3, 1e-3],
+  ['µs', 1e-6, 1e-6], ['ns', 1e-9, 0]];
 
 function duration(seconds) {
   if (seconds < 0) return `−${duration(-seconds)}`;
   if (!(seconds > 0)) return '0 s';
-  if (seconds < 1e-6) return `${significant(seconds * 1e9)} ns`;
-  if (seconds < 1e-3) return `${significant(seconds * 1e6)} µs`;
-  if (seconds < 1) return `${significant(seconds * 1e3)} ms`;
-  if (seconds < 59.95) return `${significant(seconds)} s`;
-  if (seconds < 3599.5) return twoParts(seconds, 60, 'min', 1, 's');
-  if (seconds < 86370) return twoParts(seconds, 3600, 'h', 60, 'min');
-  return twoParts(seconds, 86400, 'd', 3600, 'h');
+  if (writesAllDigits) return `${allDigits(seconds)} s`;
+  const kRoundedUp = 0.9995, [name, size] = kTimeUnits.find(([, , least]) => seconds >= kRoundedUp * least);
+  return `${significant(seconds / size)} ${name}`;
 }
 
 function withPrefix(x, unit) {
@@ -121,12 +138,11 @@ function texTable([head, ...body], numbers) {
       `${body.map((row) => line(row.map((text, i) => cell(wrapped(text, kLongestLine), i, 't')))).join('')}${rule}\\end{tabular}\n`;
 }
 
-// How tables are written for other programs. rows: the head first; numbers: for each column, whether it holds numbers.
+// How tables are copied for other programs. rows: the head first; numbers: for each column, whether it holds numbers.
 const kTableFormats = {
   Markdown: (rows, numbers) => [rows[0], numbers.map((number) => (number ? '---:' : '---')), ...rows.slice(1)]
       .map((row) => `| ${row.map((cell) => cell.replace(/[\\|<*`]/g, '\\$&').replace(/\s+/g, ' ')).join(' | ')} |\n`).join(''),
   LaTeX: texTable,
-  CSV: csvText,
 };
 
 // Pages in the hub's sandbox, and those from a plain HTTP server, may use only the older way to copy.
@@ -147,24 +163,43 @@ async function copy(text, button) {
   setTimeout(() => delete button.dataset.result, 1500);
 }
 
-// The buttons of a table. `content` returns {rows, numbers} as for kTableFormats.
+// The name of a table without the details that follow it.
+const tableName = ({name}) => name.split(/[:(]|, /)[0];
+
+// The buttons of a table. `content` returns the table as it is now, as tableContent() does.
 function tableMenu(content) {
-  return saveMenu('Copy this table', Object.entries(kTableFormats).map(([name, write]) => [name, (button) => {
-    const {rows, numbers = rows[0].map(() => false)} = content();
+  const copyAs = (write) => (button) => {
+    const {rows, numbers} = content();
     copy(write(rows, numbers), button);
-  }]));
+  };
+  const save = () => download(`${fileName(tableName(content()))}.csv`, 'text/csv', csvText(content().values()));
+  const copies = Object.entries(kTableFormats).map(([name, write]) => [name, copyAs(write)]);
+  return saveMenu('Copy or save this table', [...copies, ['CSV', save]]);
 }
 
-// The texts of all rows, in the columns that are also printed.
+const textOfCell = (cell) => cell?.textContent ?? String(cell ?? '');
+
+// A column as savedColumns() takes it. The first one names the rows, so it is split only if it has no words.
+function unroundedColumn({head, cell, value, number}, rows, index) {
+  const texts = withAllDigits(() => rows.map((row) => textOfCell(cell(row))));
+  const cells = value ? rows.map((row) => value(row) ?? '') : texts;
+  const unit = value && texts.map((text) => readCell(text).unit).find(Boolean);
+  return {head, cells, unit, number: number && index > 0};
+}
+
+// The texts of all rows, in the columns that are also printed. `values` returns the rows of the CSV file.
 function tableContent(name, columns, rows) {
   const printed = columns.filter((column) => !column.onScreen);
-  const texts = rows.map((row) => printed.map((column) => column.cell(row)).map((cell) => cell?.textContent ?? String(cell ?? '')));
+  const texts = rows.map((row) => printed.map((column) => textOfCell(column.cell(row))));
+  const saved = columns.filter((column) => !column.onScreen || column.number);
   return {name, rows: [printed.map((column) => column.head), ...texts],
-          numbers: printed.map((column, i) => column.number || texts.every((row) => /^(–$|\d.* %$)/.test(row[i])))};
+          numbers: printed.map((column, i) => column.number || texts.every((row) => /^(–$|\d.* %$)/.test(row[i]))),
+          values: () => savedRows(saved.map((column, i) => unroundedColumn(column, rows, i)))};
 }
 
-// columns: [{head, cell: row => text or node, number, wide, onScreen}]; the first column names the row,
-// wide columns are hidden on narrow screens, onScreen columns in print. limit: the number of rows that are shown; all are copied.
+// columns: [{head, cell: row => text or node, value, number, wide, onScreen}]; the first column names the row,
+// wide columns are hidden on narrow screens, onScreen columns in print. value: row => the number in base units or the
+// text that a CSV file gets, if the cell cannot give it. limit: the number of rows that are shown; all are saved.
 function table({caption, columns, rows, limit = Infinity, rowClass = () => '', label}) {
   const classOf = (column) => [column.number && 'number', column.wide && 'wide', column.onScreen && 'screen-only'].filter(Boolean).join(' ');
   const head = element('tr', {});

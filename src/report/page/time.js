@@ -6,7 +6,9 @@
 const kParts = [['assignment_s', 'receiving the assignment', 'fourth'], ['compute_s', 'computing', 'run'], ['paused_s', 'paused', 'sixth'],
                 ['result_s', 'sending the update', 'third'], ['waiting_s', 'waiting for the others', 'line'], ['lost_s', 'no update arrived', 'bad']];
 
-const factColumns = [{head: 'Quantity', cell: (row) => row[0]}, {head: 'Value', number: true, cell: (row) => row[1]}];
+// For rows [name, number, function that writes it].
+const factColumns = [{head: 'Quantity', cell: ([name]) => name},
+                     {head: 'Value', number: true, cell: ([, value, write]) => write(value)}];
 
 function addTimeTables() {
   const tables = byId('time-charts');
@@ -22,14 +24,17 @@ function addRoundTime() {
     {head: 'Phase', cell: ([, name]) => name}, {head: 'Time', number: true, cell: ([key]) => duration(time[key])},
     {head: 'Share', cell: ([key, , colour]) => shareBar(time[key] / whole, colour === 'line' ? 'soft' : colour)}]}));
   const marks = [['First update', time.first_s], ['Half of the updates', time.half_s], ['Nine tenths of the updates', time.nine_tenths_s], ['Last update', time.last_s]];
-  const facts = marks.map(([name, at]) => [`${name} received after`, duration(at)]);
-  tables.append(table({caption: 'Mean arrival of updates: lost and late ones do not count', rows: facts, columns: factColumns}));
+  if (!(time.last_s > 0)) return;  // No update has arrived.
+  const facts = marks.map(([name, at]) => [`${name} received after`, at, duration]);
+  const caption = 'Mean arrival of updates: lost and late ones do not count';
+  tables.append(table({caption, rows: facts, columns: factColumns}));
 }
 
 function trafficFacts() {
-  const facts = [['Sent in a round', bytes(Math.round(summary.bytes / summary.rounds))]];
+  const facts = [['Sent in a round', Math.round(summary.bytes / summary.rounds), bytes]];
   if (summary.hub && summary.hub.bytes_to_hub + summary.hub.bytes_to_nodes > 0)
-    facts.push(['Utilisation of the coordinator’s link, to the miners', percent(summary.hub.utilisation_to_nodes)], ['Utilisation of the coordinator’s link, from the miners', percent(summary.hub.utilisation_to_hub)]);
+    facts.push(['Utilisation of the coordinator’s link, to the miners', summary.hub.utilisation_to_nodes, percent],
+               ['Utilisation of the coordinator’s link, from the miners', summary.hub.utilisation_to_hub, percent]);
   return facts;
 }
 

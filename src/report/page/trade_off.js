@@ -57,8 +57,7 @@ function addTradeOffChart(id, goal, index) {
     gist: `The condition is ${text}. ` +
       'The frontier joins the best designs for each limit that meet the other conditions.' +
       (hidden ? ` Only in the table: ${plural(hidden, 'design')} over ${kMaxFactor} times as far out.` : ''),
-    key: series.map(({name, colour, symbol, dash, line}) =>
-      (line === false ? {name, colour, symbol} : {name, colour, dash})),
+    key: lineKeys(series),
     option: (colours) => pointsOption(colours, {
       series, xName: label, writeX, writeY, xTitle: (x) => writeX(x) + nameAt(x),
       logX: across.every((x) => x > 0) && isWide(across, 10), logY: heights.every((y) => y > 0) && isWide(heights, 30),

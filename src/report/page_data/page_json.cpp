@@ -4,6 +4,7 @@
 #include "core/printable.hpp"
 #include "core/shell_command.hpp"
 #include "report/answer/finding.hpp"
+#include "report/page_data/page_commands.hpp"
 #include "report/store/library_command.hpp"
 #include "report/store/result_figures.hpp"
 #include "report/store/result_members.hpp"
@@ -103,7 +104,9 @@ void write_whole_page(std::ostream& out, PageKind kind, const Manifest& manifest
   write_page_origin(json, manifest);
   json.end_object();
   paths.add_command(manifest.command_line);
-  assemble_page(out, kind, shareable_data(json.take(), source, std::move(paths)));
+  config::Value data = json.take();
+  add_repeat_command(data, kind, manifest.command_line);
+  assemble_page(out, kind, shareable_data(std::move(data), source, std::move(paths)));
 }
 
 }  // namespace stakemine::report

@@ -24,8 +24,10 @@ namespace {
 constexpr std::string_view kWordBounds = " \n\t\"'`=,;:()[]{}\\";
 constexpr std::size_t kNowhere = std::string_view::npos;
 
-constexpr auto kKeysOfNames = std::to_array<std::string_view>(
-    {"name", "names", "class", "classes", "positive_class", "group", "groups", "region", "regions", "from", "to"});
+// The texts of these keys stay as they are. "shown_paths" are those that path_from_page() has allowed.
+constexpr auto kKeysOfNames =
+    std::to_array<std::string_view>({"name", "names", "class", "classes", "positive_class", "group", "groups", "region",
+                                     "regions", "from", "to", "shown_paths"});
 // The values of these keys and options begin with a JSON pointer, or are sentences.
 constexpr auto kKeysWithoutPaths =
     std::to_array<std::string_view>({"pointer", "field", "metric", "metrics", "require", "least", "most", "fail-if",

@@ -1,15 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "stakemine/config/changes.hpp"
+#include "stakemine/core/owned_folder.hpp"
 #include "stakemine/input/json_writer.hpp"
 #include "stakemine/report/sweep_report.hpp"
 
+#include "core/shell_command.hpp"
 #include "core/text_stream.hpp"
 #include "input/json/json.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/sweep_ranking.hpp"
 #include "report/page_data/design_page.hpp"
 #include "report/page_data/learning_curves.hpp"
+#include "report/page_data/page_commands.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/shares.hpp"
+#include "report/store/findings_name.hpp"
+#include "report/store/program_name.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/wording.hpp"
 
@@ -178,9 +184,32 @@ void write_cell_curves(JsonWriter& json, const CellCurves& curves, const std::st
   });
 }
 
+// Writes where the commands of the cells find the base config, and returns its path. The copy in the folder serves
+// only if it names no files, because their paths begin at the original.
+std::string write_base_of_commands(PageMembers& members, const Sweep& sweep, const Manifest& manifest,
+                                   const std::filesystem::path& folder) {
+  const std::filesystem::path original = sweep.sweep_config().base.path;
+  const bool has_copy = folder.empty() || path_exists(folder / kStoredBaseName);
+  std::optional<std::string> path = kStoredBaseName;
+  if (!has_copy || !manifest.inputs.empty()) path = path_from_page(folder / ".", original);
+  std::string base = path.value_or(original.filename().string());
+  members.object("base_of_commands", [&] {
+    members.texts("shown_paths", std::vector{base});
+    members.flag("begins_at_page", path.has_value());
+  });
+  return base;
+}
+
+std::string command_of_trial(const Sweep& sweep, const std::string& base, std::uint64_t cell, std::uint64_t seed) {
+  std::vector<std::string> words{std::filesystem::path{program_name()}.filename().string(), "run", base};
+  for (const config::Override& change : sweep.changes(cell))
+    words.insert(words.end(), {"--set", config::pointer_of(change.path) + "=" + config::to_json(change.value)});
+  words.insert(words.end(), {"--seed", std::to_string(seed)});
+  return shell_command(words);
+}
+
 // Writes the command that repeats a cell's run with the first seed.
-void write_commands(PageMembers& members, const SweepReport& report, const Shown& shown) {
-  const Sweep& sweep = *report.sweep;
+void write_commands(PageMembers& members, const Sweep& sweep, const Shown& shown, const std::string& base) {
   const auto seed_of = [&](std::uint64_t cell) { return sweep.trial(cell * sweep.sweep_config().repetitions).seed; };
   // The page's links to runs know only one seed.
   const bool kept = sweep.sweep_config().keep_runs != study::KeepRuns::none &&
@@ -190,13 +219,14 @@ void write_commands(PageMembers& members, const SweepReport& report, const Shown
   // Only the first cells have a command, to keep the page small.
   constexpr std::size_t kMostCommands = 5000;
   members.column("commands", indices_below(std::min(shown.cells.size(), kMostCommands)),
-                 [&](std::size_t i) { return trial_command(sweep, shown.cells[i], seed_of(shown.cells[i])); });
+                 [&](std::size_t i) { return command_of_trial(sweep, base, shown.cells[i], seed_of(shown.cells[i])); });
   members.counts("cell", shown.cells);
 }
 
 }  // namespace
 
-void render_sweep_page(std::ostream& out, const SweepReport& report, const Manifest& manifest) {
+void render_sweep_page(std::ostream& out, const SweepReport& report, const Manifest& manifest,
+                       const std::filesystem::path& folder) {
   const Sweep& sweep = *report.sweep;
   const StudyResult& result = report.result;
   const Shown shown = choose(sweep, std::max<std::size_t>(1, kMostFigures / result.measures.size()));
@@ -225,7 +255,7 @@ void render_sweep_page(std::ostream& out, const SweepReport& report, const Manif
     }
     write_page_figures(json, paths, currency_of(sweep));
     write_failures(json, report, shown);
-    write_commands(members, report, shown);
+    write_commands(members, sweep, shown, write_base_of_commands(members, sweep, manifest, folder));
     TextStream config;
     JsonTextWriter config_json{config, config::Layout::indented};
     study::write_sweep_config(sweep.sweep_config(), config_json);

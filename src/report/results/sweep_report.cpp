@@ -5,8 +5,6 @@
 #include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/metrics.hpp"
 
-#include "core/normal_path.hpp"
-#include "core/shell_command.hpp"
 #include "input/json/json.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/goal.hpp"
@@ -14,7 +12,6 @@
 #include "report/results/conclusions.hpp"
 #include "report/results/stored_base.hpp"
 #include "report/results/sweep_advice.hpp"
-#include "report/store/program_name.hpp"
 #include "report/store/result_figures.hpp"
 #include "report/text/wording.hpp"
 #include "study/judge/figure_estimate.hpp"
@@ -114,18 +111,6 @@ std::string describe_plan(const Sweep& sweep, const std::vector<study::CellEstim
   return slow == nullptr ? plan : plan + wrapped_text("note: " + slow->slow_part);
 }
 
-std::string trial_command(const Sweep& sweep, std::uint64_t cell, std::uint64_t seed) {
-  std::vector<std::string> words{program_name(), "run",
-                                 normal_path(sweep.sweep_config().base.path).string()};
-  for (const config::Override& change : sweep.changes(cell)) {
-    words.emplace_back("--set");
-    words.push_back(config::pointer_of(change.path) + "=" + config::to_json(change.value));
-  }
-  words.emplace_back("--seed");
-  words.push_back(fmt::format("{}", seed));
-  return shell_command(words);
-}
-
 std::string kept_run(const Trial& trial) {
   return fmt::format("runs/cell-{}-seed-{}", trial.cell, trial.seed);
 }
@@ -160,7 +145,7 @@ void write_sweep_files(const StudyDirectory& directory, const SweepReport& repor
   }
   files.write(kAdviceName, write_advice_json, advice);
   files.write(kFindingsName, [&](std::ostream& out) { findings_of(report).write_file(out); });
-  files.conclude([&](std::ostream& out) { render_sweep_page(out, report, manifest); });
+  files.conclude([&](std::ostream& out) { render_sweep_page(out, report, manifest, directory.path()); });
 }
 
 }  // namespace stakemine::report

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Uses the less common controls of the hub and of a what-if page.
+// Uses the less common controls of a what-if page.
 import assert from 'node:assert/strict';
 import {writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {config, downloaded, folder, open, press, runTests, slow, stakemine, startHub} from './browser.mjs';
+import {downloaded, folder, open, press, runTests, slow, stakemine} from './browser.mjs';
 
 const texts = (page, selector) => page.$$eval(selector, (all) => all.map((node) => node.textContent));
 
@@ -41,56 +41,5 @@ await runTests(slow({
     await page.waitForFunction('window.revoked');
     assert.match(await copied(page, '#foot button'), /^@misc\{stakemine,\n/);
     await page.waitForFunction('!document.querySelector("[data-result]")');
-  },
-
-  async 'the table of runs can be copied, and lists all studies'() {
-    const runs = join(folder, 'copied');
-    for (const rounds of ['1', '2']) {
-      stakemine('run', config, '--rounds', rounds, '--out', join(runs, `run-${rounds}`));
-      stakemine('scale', 'numbers.json', '--nodes', '2', '--no-advice', '--out', join(runs, `study-${rounds}`));
-    }
-    const page = await open(await startHub(runs));
-    for (const run of ['run-1', 'run-2']) {
-      await page.waitForSelector(`tr[data-run=${run}]`);
-      await press(page, `tr[data-run=${run}] input`, ' ');
-    }
-    await page.waitForSelector('#differences tr[data-pointer]');
-    assert.equal(await copied(page, '#differences button:last-child'), 'field,run-1,run-2\n/rounds,1,2\n');
-    assert.match(await copied(page, '#rows + .save button:last-child'), /^run,state,.*\nrun-\d,.*\nrun-\d,.*\n$/);
-    assert.deepEqual((await texts(page, '#studies a')).sort(), ['study-1', 'study-2']);
-  },
-
-  async 'the table follows a running simulation, also after a lost connection'() {
-    const runs = join(folder, 'followed');
-    stakemine('run', 'numbers.json', '--out', join(runs, 'numbers'));
-    const page = await open(await startHub(runs));
-    await page.evaluateOnNewDocument(() => {
-      window.sockets = [];
-      window.WebSocket = class extends WebSocket {
-        constructor(url) { window.sockets.push(super(url)); }
-      };
-    });
-    await page.reload();
-    await page.waitForFunction('sockets[0]?.readyState === WebSocket.OPEN');
-    await page.evaluate('sockets[0].close()');
-    await page.waitForFunction('sockets[1]?.readyState === WebSocket.OPEN');
-    const run = await page.evaluate(async () => {
-      const {data: {config: stored}} = await request('config?from=numbers');
-      return (await request('runs', {config: {...stored, rounds: 1e8}})).data.run;
-    });
-    const state = `document.querySelector('tr[data-run="${run}"]')?.cells[2].textContent`;
-    const first = await (await page.waitForFunction(`/^round /.test(${state}) && ${state}`)).jsonValue();
-    await page.waitForFunction(`${state} !== '${first}'`);
-    assert.match(await page.evaluate(state), /^round [\d,]+ of 100,000,000$/);
-  },
-
-  async 'local epochs and uploads get sliders'() {
-    const runs = join(folder, 'slid');
-    stakemine('run', 'numbers.json', '--out', join(runs, 'numbers'));
-    const link = await startHub(runs), page = await open(link);
-    await page.goto(`${new URL(link).origin}/network?from=numbers`);
-    await page.waitForSelector('#controls input');
-    const pointers = await page.$$eval('#controls input', (all) => all.map((input) => input.dataset.pointer));
-    for (const pointer of ['/task/training/local_epochs', '/miners/0/upload']) assert.ok(pointers.includes(pointer));
   },
 }));

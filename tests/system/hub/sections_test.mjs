@@ -104,7 +104,7 @@ const usual = {
     const tops = await Promise.all(['#cards', '.settings', '#decision .plot', '#written'].map((selector) =>
       page.$eval(selector, (found) => found.getBoundingClientRect().top)));
     assert.deepEqual(tops, [...tops].sort((a, b) => a - b));
-    assert.match((await texts('#written > p'))[0], /^Bottleneck at 20 nodes.*as written/);
+    assert.match((await texts('#bottleneck > p'))[0], /^Bottleneck at 20 nodes.*as written/);
     assert.match((await texts('#answer'))[0], /^Decision: 20 nodes/);
     assert.match((await texts('section.result')).at(-1), /^With more hardware\d+ nodes, /);
     await page.setViewport({width: 390, height: 800});
@@ -225,9 +225,9 @@ const studies = {
   'a comparison of scaling studies': () => expectIn(comparison('scales.html', ...['hub', 'all_reduce'].map((exchange) =>
     result('scale', {...kTiming, exchange}, '--nodes', '2,4', '--no-advice'))), 'The simulated networks'),
 
-  'incentives that can be repaired': () => expectIn(result('incentives', {...kGame, game: {
-    pairs: 64, deviations: [idle], repairs: [audits],
-  }}), 'Who gains', 'Where the network ends', 'What prevents it'),
+  'incentives that can be repaired': () => expectIn(result('incentives', {
+    ...kGame, miners: [{...kGame.miners[0], work_cost: 1e7}], game: {pairs: 64, deviations: [idle], repairs: [audits]},
+  }), 'Who gains', 'Where the network ends', 'What prevents it'),
 
   async 'incentives of a network that fails'() {
     const task = {type: 'learning', data: {type: 'make_regression'}, model: 'linear_regression',
