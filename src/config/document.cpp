@@ -12,7 +12,7 @@
 #include "config/unlisted_choices.hpp"
 #include "core/nearest_name.hpp"
 #include "core/text_stream.hpp"
-#include "input/json/json.hpp"
+#include "input/json/commented_json.hpp"
 
 #include <algorithm>
 #include <map>
@@ -190,7 +190,7 @@ void read_document_file(const std::string& path, const std::vector<Override>& ov
 void read_document_text(std::string_view text, const std::vector<Override>& overrides,
                         const ObjectDescription& description, void* object, Reader& reader) {
   ListReader lists{overrides, description, object, reader};
-  read_rest(parse_json(text, reader.file(), &lists), lists, overrides, description, object, reader);
+  read_rest(parse_commented_text(text, reader.file(), &lists), lists, overrides, description, object, reader);
 }
 
 void read_document_again(const void* original, const std::vector<Override>& overrides,

@@ -17,7 +17,7 @@
 #include "experiment/config/protocol_defaults.hpp"
 #include "experiment/run/memory.hpp"
 #include "game/play.hpp"
-#include "input/json/json.hpp"
+#include "input/json/commented_json.hpp"
 #include "job/hidden_mistakes.hpp"
 #include "job/work_metric_names.hpp"
 #include "learning/data/default_scaling.hpp"
@@ -169,7 +169,7 @@ ConfigKind ConfigInput::kind() const {
 experiment::ExperimentConfig ConfigInput::read_network() const {
   if (network != nullptr) return experiment::edit_config(experiment::completed(*network), overrides);
   return text.empty() ? experiment::read_config(file, overrides)
-                      : experiment::read_config_text(text, file, ".", overrides);
+                      : experiment::read_config_text(text, file, folder, overrides);
 }
 
 void validate(const ConfigInput& input, const std::function<void(const std::string&)>& notify) {
@@ -187,7 +187,7 @@ std::vector<config::Explanation> explain(const ConfigInput& input) {
   const ConfigKind kind = input.kind();
   const config::Value resolved = resolved_values(input, kind);
   config::Value given =
-      input.text.empty() ? config::parse_json_file(input.file) : config::parse_json(input.text, input.file);
+      input.text.empty() ? config::parse_json_file(input.file) : config::parse_commented_text(input.text, input.file);
   if (kind == ConfigKind::network && experiment::has_old_defaults(input.file))
     given = experiment::with_old_defaults(std::move(given), input.file);
   for (const config::Override& change : input.overrides) config::apply_override(given, change);

@@ -164,16 +164,16 @@ class DifferenceSearch {
 
   // Both configs get the keys and defaults of this release.
   void compare_networks() {
-    const auto config_of = [&](std::size_t side) {
-      StoredRun run;
-      run.directory = folder(side);
-      run.config_text = text_of(run.directory / "config.json");
-      run.manifest = manifests_.at(side);
-      return config::parse_json(has_two_releases() ? current_config_text(run) : run.config_text,
-                                (run.directory / "config.json").string());
-    };
-    const config::Value left = config_of(0), right = config_of(1);
-    write_configs(network_differences({&left, &right}));
+    std::array<StoredRun, 2> runs;
+    for (std::size_t side = 0; side < runs.size(); ++side) {
+      runs.at(side).directory = folder(side);
+      runs.at(side).config_text = text_of(folder(side) / "config.json");
+      runs.at(side).manifest = manifests_.at(side);
+    }
+    write_configs(stored_network_differences(runs));
+    TextRows files;
+    for (const ConfigDifference& file : input_differences(runs)) files.push_back({file.pointer});
+    write_columns("input files with other content", std::move(files), kOnlyWords);
   }
 
   void compare_definitions(const char* name) {

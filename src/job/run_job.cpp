@@ -31,6 +31,7 @@
 #include "report/store/history_file.hpp"
 #include "report/store/library_command.hpp"
 #include "report/store/output_file.hpp"
+#include "report/store/progress_file.hpp"
 #include "report/store/trace.hpp"
 #include "report/store/written_files.hpp"
 #include "tasks/own/started_work.hpp"
@@ -66,6 +67,14 @@ void check_ranks(Ranks& ranks, const experiment::ExperimentConfig& config, const
   check_same_ranks(ranks, parse_hashes(run_identity(config, manifest)));
 }
 
+config::Value facts_of(const experiment::ExperimentConfig& config, const Manifest& manifest) {
+  return config::Value::make_object({{"started", manifest.started},
+                                     {"description", config.description_text},
+                                     {"seed", config.seed},
+                                     {"miners", config.miner_count()},
+                                     {"rounds_configured", config.rounds}});
+}
+
 }  // namespace
 
 struct RunJob::State {
@@ -74,6 +83,7 @@ struct RunJob::State {
   config::InputFiles inputs;
   std::optional<RunPlace> place;  // nullopt: no files are written
   Manifest manifest;
+  std::unique_ptr<ProgressFile> progress{};
 
   void notify(const std::string& line) const {
     if (options.notify) options.notify(line);
@@ -104,7 +114,11 @@ RunJob::RunJob(experiment::ExperimentConfig network, RunJobOptions options)
   // The ranks do not compare it, because a script's variables may depend on the rank.
   const std::vector<std::string>& code = config::python_code_of_job(wanted.python_code);
   state_->manifest.python_code = code;
-  if (wanted.out) state_->place = place_run(config, *wanted.out, wanted.start, state_->inputs.hashes(), code);
+  if (!wanted.out) return;
+  state_->place = place_run(config, *wanted.out, wanted.start, state_->inputs.hashes(), code);
+  const RunPlace& place = *state_->place;
+  if (place.is_complete) return;
+  state_->progress = std::make_unique<ProgressFile>(place.directory->partial(), facts_of(config, state_->manifest));
 }
 
 RunJob::~RunJob() = default;
@@ -139,6 +153,7 @@ RunJobResult RunJob::run(std::stop_token stop) try {
   options.progress = state.options.progress;
   options.target_accuracy = state.options.target_accuracy;
   options.observers = state.options.observers;
+  if (state.progress) options.observers.push_back(state.progress.get());
   options.ranks = state.options.ranks;
   options.inputs = &state.inputs;
   options.wanted_rounds = state.options.wanted_rounds;
@@ -273,6 +288,7 @@ void RunJob::State::store(RunJobResult& job) {
   const WrittenFiles earlier{place->target, options.notify};
   if (options.start == RunStart::resume) earlier.copy_edited_files_of_run();
   if (options.start == RunStart::replace) earlier.copy_added_files_of_run();  // They were added during this run.
+  progress.reset();
   job.directory = publish(*place, [this](const std::string& line) { notify(line); });
 }
 

@@ -25,7 +25,10 @@ if(NOT CLI11_FOUND)
 endif()
 
 # The hub is a library for its tests. Boost.Beast is slow to compile, so one source contains all of it.
-add_library(stakemine_hub STATIC hub/access.cpp hub/http.cpp hub/hub.cpp hub/run_files.cpp hub/server.cpp hub/simulations.cpp hub/table_rows.cpp)
+add_library(stakemine_hub STATIC
+  hub/access.cpp hub/changed_text.cpp hub/config_sources.cpp hub/config_text.cpp hub/editor.cpp hub/http.cpp hub/hub.cpp
+  hub/request_body.cpp hub/run_columns.cpp hub/run_comparison.cpp hub/run_files.cpp hub/run_order.cpp hub/run_row.cpp
+  hub/run_table.cpp hub/server.cpp hub/simulations.cpp hub/sliders.cpp hub/table_rows.cpp)
 target_include_directories(stakemine_hub PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/tools>)
 target_include_directories(stakemine_hub PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_link_libraries(stakemine_hub PUBLIC stakemine::job PRIVATE Boost::headers Threads::Threads fmt::fmt)

@@ -31,7 +31,9 @@ int hub_command(const HubArguments& arguments) {
   std::stop_source interrupt;
   const engine::InterruptHandler handler{interrupt};
   server.run([&](const hub::Request& request) { return hub.respond(request); }, interrupt.get_token());
-  return hub.simulations().has_interrupted() ? kInterrupted : kDone;
+  const std::vector<std::string> interrupted = hub.simulations().finish();
+  for (const std::string& line : interrupted) fmt::print(stderr, "{}\n", line);
+  return interrupted.empty() ? kDone : kInterrupted;
 }
 
 }  // namespace stakemine::tools

@@ -19,11 +19,12 @@ enum class ConfigKind : std::uint8_t { network, sweep, stress };
 struct ConfigInput {
   std::string file{};  ///< of any kind
   /// If it is not empty, it is the JSON of a network, and `file` only names it in errors. Paths in it are relative to
-  /// the current folder.
+  /// `folder`.
   std::string text{};
   std::vector<config::Override> overrides{};
   /// A network that was read already, and may have your own members. If it is not null, it takes the place of the text.
   std::shared_ptr<const experiment::ExperimentConfig> network{};
+  std::string folder = ".";
 
   /// A file that cannot be read counts as a network, so that reading it says why.
   [[nodiscard]] ConfigKind kind() const;

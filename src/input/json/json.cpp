@@ -8,6 +8,7 @@
 #include "core/platform/free_memory.hpp"
 #include "core/platform/platform.hpp"
 #include "core/text_stream.hpp"
+#include "input/json/commented_json.hpp"
 #include "input/json/json_mistakes.hpp"
 #include "input/json/own_json.hpp"
 #include "input/json/pointer_token.hpp"
@@ -274,6 +275,11 @@ Value parse_json(std::istream& in, const std::string& source_name, ElementSink* 
 Value parse_json(std::string_view text, const std::string& source, ElementSink* sink) {
   std::istringstream in{std::string{text}};
   return parse_json(in, source, sink);
+}
+
+Value parse_commented_text(std::string_view text, const std::string& source, ElementSink* sink) {
+  std::istringstream in{std::string{text}};
+  return parse_stream(in, source, sink, Comments::skip);
 }
 
 Value parse_own_json(std::string_view text, const std::string& source) {

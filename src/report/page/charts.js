@@ -3,36 +3,6 @@
 'use strict';
 
 const charts = [];
-const kDashes = {solid: [], dashed: [7, 4], dotted: [2, 3], mixed: [9, 3, 2, 3], long: [14, 5]};
-
-function palette() {
-  const style = getComputedStyle(document.documentElement);
-  const colours = {};
-  for (const name of ['paper', 'ink', 'soft', 'line', 'panel', 'run', 'bad', 'good', 'third', 'fourth', 'fifth', 'sixth', 'seventh', 'eighth', 'faint']) {
-    colours[name] = style.getPropertyValue(`--${name}`).trim();
-  }
-  colours.label = colours.soft;
-  colours.font = getComputedStyle(document.body).fontFamily;
-  return colours;
-}
-
-function shape(tag, attributes, ...children) {
-  const made = document.createElementNS('http://www.w3.org/2000/svg', tag);
-  for (const [name, value] of Object.entries(attributes)) made.setAttribute(name, value);
-  made.append(...children);
-  return made;
-}
-
-const kSymbolPaths = {triangle: 'M6 1L11 11L1 11Z', circle: 'M1 6a5 5 0 1 0 10 0a5 5 0 1 0 -10 0Z', rect: 'M1 1H11V11H1Z',
-  diamond: 'M6 0L12 6L6 12L0 6Z',
-  ring: 'M0 6a6 6 0 1 0 12 0a6 6 0 1 0 -12 0ZM1.3 6a4.7 4.7 0 1 1 9.4 0a4.7 4.7 0 1 1 -9.4 0Z',
-  slim: 'M0 3H12V9H0Z', split: 'M0 1H12V5.5H0ZM0 6.5H12V11H0Z', hollow: 'M0 1H12V11H0ZM1 2V10H11V2Z', hatched: 'M0 1H5L1 11H0ZM6.2 1H10L6 11H2.2ZM11.2 1H12V11H7.2Z'};
-const strokeOf = ({colour, dash}, width) => ({fill: 'none', stroke: `var(--${colour})`, 'stroke-width': width, 'stroke-dasharray': kDashes[dash].join(' ') || 'none'});
-
-// The symbol or the piece of a line that stands for a series in a legend.
-const keyMark = (entry, lineWidth) => shape('path', entry.symbol ? {d: kSymbolPaths[entry.symbol], fill: `var(--${entry.colour})`} : {d: 'M0 6H28', ...strokeOf(entry, lineWidth)});
-const swatch = (entry) => shape('svg', {width: entry.symbol ? 12 : 28, height: 12, 'aria-hidden': 'true'}, keyMark(entry, 2.5));
-const keyItem = (entry) => element('li', {}, swatch(entry), entry.name);
 
 const kNoCharts = 'This page has tables in place of its charts, because the program was built without the chart library. ' +
     'To get it, install npm and enter tools/bootstrap --page in the folder of the sources. Without a network, set ' +
@@ -51,7 +21,7 @@ function addChartValues(parentId, {title, gist, values: [head, ...rows]}) {
 
 // Adds a figure. gist: a sentence that sums the chart up; key: the legend, [{name, colour, dash | symbol}]; option: palette => ECharts option.
 // rows: the height of the plot in rows of text, if it depends on the data. quantity: what the chart measures, if the title does not say it.
-// name: the title of the saved figure, which has no section around it. paperRows: its rows. values: as in figures.js, if they are not those of the series.
+// name: the title of the saved figure, which has no section around it. paperRows: its rows. values: as in chart_figures.js, if they are not those of the series.
 function addChart(parentId, {title, name = title, quantity = title[0].toLowerCase() + title.slice(1), gist, key = [], option, square = false, rows = 0, paperRows = rows, values}) {
   const id = `chart-${charts.length}`;
   const figure = chartFigure({name, quantity, key, option, height: rows ? Math.round(60 + 15 * paperRows) : square ? 300 : kFigure.height});
@@ -122,14 +92,6 @@ function axis(colours, more) {
 const nameOnTop = (colours) => ({nameLocation: 'end', nameGap: 10, nameTextStyle: {color: colours.soft, fontSize: 12, align: 'left'}});
 const horizontalOnly = {splitLine: {show: false}};
 
-// The best unit for a time axis that ends at `longest` seconds.
-function timeUnit(longest) {
-  for (const [unit, seconds] of [['days', 86400], ['hours', 3600], ['minutes', 60], ['seconds', 1], ['milliseconds', 1e-3], ['microseconds', 1e-6]]) {
-    if (longest >= 2 * seconds) return {unit, seconds};
-  }
-  return {unit: 'nanoseconds', seconds: 1e-9};
-}
-
 const isWide = (values, ratio) => {
   const positive = values.filter((x) => x > 0);
   return positive.length > 0 && positive.length === values.filter((x) => x !== null).length &&
@@ -140,21 +102,6 @@ const isWide = (values, ratio) => {
 function varies(values, part = 0.01) {
   const known = values.filter((x) => x !== null);
   return known.length > 1 && Math.max(...known) - Math.min(...known) > part * Math.max(...known.map(Math.abs));
-}
-
-// 1, 2 or 5 times a power of ten, chosen so that `range` has about four steps.
-function niceStep(range) {
-  const step = 10 ** Math.floor(Math.log10(range / 4));
-  return [1, 2, 5, 10].map((factor) => factor * step).find((candidate) => candidate >= range / 5);
-}
-
-// An axis for shares. It covers the values and at least ten percentage points, and both ends are multiples of the step.
-function shareAxis(values) {
-  const known = values.filter((x) => x !== null);
-  const least = Math.min(...known), most = Math.max(...known), room = Math.max(0, 0.1 - (most - least)) / 2;
-  const high = Math.min(1, Math.max(most + room, 0.1)), low = Math.max(0, Math.min(least - room, high - 0.1));
-  const step = niceStep(high - low);
-  return {min: Math.max(0, Math.floor(low / step - 1e-9) * step), max: Math.min(1, Math.ceil(high / step + 1e-9) * step), interval: step};
 }
 
 // A logarithmic axis ends at 1, 2 or 5 times a power of ten. A long one has ticks only at the powers.

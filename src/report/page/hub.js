@@ -2,14 +2,12 @@
 // What both screens of the hub share: requests, and messages about running simulations.
 'use strict';
 
-// A seed may have more digits than a number of JavaScript. Then it stays as it was written, in browsers that can do that.
-function parseJson(text) {
-  if (!JSON.rawJSON || !/^\d+$|"seed":\s*\d{16}/.test(text)) return JSON.parse(text);
-  return JSON.parse(text, (key, value, {source}) => (['seed', ''].includes(key) && /^\d{16,}$/.test(source) ? JSON.rawJSON(source) : value));
-}
+// The seed of a run may have more digits than a number of JavaScript. Then it becomes a text.
+const parseJson = (text) => JSON.parse(text.replace(/"seed":(\d{16,})/g, '"seed":"$1"'));
 
 // Unlike a cookie, the local storage belongs to one port. A proxy may show several hubs, so the key has the hub's path.
-const kTokenKey = `stakemine token ${new URL('.', document.currentScript.src).pathname}`;
+const kHubPath = new URL('.', document.currentScript.src).pathname;
+const kTokenKey = `stakemine token ${kHubPath}`;
 
 // The hub has checked the token in the address. It must not get into bookmarks.
 function keepToken() {
@@ -19,6 +17,8 @@ function keepToken() {
   history.replaceState(null, '', address);
 }
 
+const kProxyError = 502;  // From this status on, a proxy has answered in the place of the hub.
+
 // Returns {status, data}. data: the parsed JSON, or the text of another response.
 async function requestAt(address, body, signal) {
   const headers = {'X-Stakemine-Token': localStorage.getItem(kTokenKey) ?? '', 'Content-Type': 'application/json'};
@@ -26,14 +26,34 @@ async function requestAt(address, body, signal) {
   try {
     const response = await fetch(address, options), text = await response.text();
     byId('locked').hidden = response.status !== 401;
+    byId('gone').hidden = response.status < kProxyError;
     const isJson = (response.headers.get('content-type') || '').startsWith('application/json');
     return {status: response.status, data: isJson && text ? parseJson(text) : text};
   } catch {
+    if (!signal?.aborted) byId('gone').hidden = false;
     return {status: 0, data: {error: 'The hub does not answer. Is it still running?'}};
   }
 }
 
 const request = (path, body, signal) => requestAt(`api/${path}`, body, signal);
+
+// The mistakes in the data of a response that is no success, as [{pointer, line, message}].
+const mistakesIn = (data) => data.errors ?? [{pointer: '/', message: data.error ?? 'The hub does not answer.'}];
+const mistakesText = (data) => mistakesIn(data).map(({message}) => message).join(' ');
+
+const pathOfRun = (id) => `runs/${id.split('/').map(encodeURIComponent).join('/')}`;
+const reportAddress = (id) => `api/${pathOfRun(id)}/report.html`;
+const stopRun = (id) => request(`${pathOfRun(id)}/stop`, {});
+
+// Returns a function that abandons the earlier request, and gives the signal for the next one.
+function latestOnly() {
+  let controller = new AbortController();
+  return () => {
+    controller.abort();
+    controller = new AbortController();
+    return controller.signal;
+  };
+}
 
 // Returns {address, granted}: the address with a new ticket (tickets.hpp), and a promise of whether the hub accepts it.
 function withTicket(target) {
@@ -59,31 +79,9 @@ addEventListener('contextmenu', ({target}) => {
 // Calls see({run, state, round, rounds, virtual_time_s, test_accuracy}) for each message, also after a lost connection.
 async function follow(see) {
   const {address, granted} = withTicket('api/live');
-  await granted;
+  const retry = () => setTimeout(() => follow(see), 1000);
+  if (!await granted) return retry();
   const socket = new WebSocket(address.replace(/^http/, 'ws'));
   socket.addEventListener('message', (message) => see(JSON.parse(message.data)));
-  socket.addEventListener('close', () => setTimeout(() => follow(see), 1000));
-}
-
-const kUnits = {min: 60, h: 3600, d: 86400, '%': 0.01};
-const kPrefixes = {n: 1e-9, u: 1e-6, 'µ': 1e-6, m: 1e-3, k: 1e3, M: 1e6, G: 1e9, T: 1e12, P: 1e15};
-
-// The number that a value of a config stands for, in base units ("10 Mbit/s" is 1e7); NaN if it is none.
-function amount(value) {
-  if (typeof value === 'number') return value;
-  if (typeof value !== 'string') return NaN;
-  const [, number, prefix, unit] = /^(-?\d[\d.]*(?:e[+-]?\d+)?) ?([numkMGTPµ]?)(s|bit\/s|B|B\/s|flop|flop\/s|)$/.exec(value) || [];
-  if (number !== undefined && (unit || !prefix)) return number * (kPrefixes[prefix] ?? 1);
-  const [, rest, whole] = /^(-?\d[\d.]*) ?(min|h|d|%)$/.exec(value) || [];
-  return rest === undefined ? NaN : rest * kUnits[whole];
-}
-
-const kCollator = new Intl.Collator('en', {numeric: true});
-
-// Sorts numbers and quantities by size, other values by name, and missing ones last.
-function compareValues(a, b) {
-  if (a === undefined || b === undefined) return (a === undefined) - (b === undefined);
-  const x = amount(a), y = amount(b);
-  if (!Number.isNaN(x) && !Number.isNaN(y)) return x - y;
-  return kCollator.compare(valueText(a), valueText(b));
+  return socket.addEventListener('close', retry);
 }

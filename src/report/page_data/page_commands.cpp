@@ -60,6 +60,15 @@ TypedCommand read_typed_command(std::span<const std::string> words) {
   return typed;
 }
 
+// A config that lies in the folder of its own result has the name of that folder.
+std::string name_of_config(const TypedCommand& typed) {
+  const std::filesystem::path file = typed.paths.front();
+  const auto out = std::ranges::find(typed.options, "--out", &TypedOption::name);
+  if (file.filename() == "config.json" && out != typed.options.end() && out->value == file.parent_path().string())
+    return file.parent_path().filename();
+  return file.extension() == ".json" ? file.stem() : file.filename();
+}
+
 struct RepeatCommand {
   std::vector<std::string> words;
   config::Value::Array shown_paths{}, missing{};
@@ -131,10 +140,7 @@ std::optional<std::string> path_from_page(const std::filesystem::path& page_fold
 
 void add_repeat_command(config::Value& data, PageKind kind, std::span<const std::string> command_line) {
   const TypedCommand typed = read_typed_command(command_line);
-  if (typed.subcommand != "report" && !typed.paths.empty()) {
-    const std::filesystem::path file = typed.paths.front();
-    data.set("config_name", (file.extension() == ".json" ? file.stem() : file.filename()).string());
-  }
+  if (typed.subcommand != "report" && !typed.paths.empty()) data.set("config_name", name_of_config(typed));
   if (typed.subcommand.empty() && (kind != PageKind::run || names_python_objects(data))) return;
   const bool has_folder = typed.subcommand != "report" && typed.subcommand != "whatif";
   RepeatCommand repeat = has_folder ? repeat_with_stored_files(kind, typed) : repeat_with_own_files(typed);

@@ -8,6 +8,8 @@
 #include "stakemine/protocol/protocol_config.hpp"
 #include "stakemine/stake/allocation_config.hpp"
 
+#include "input/json/json.hpp"
+
 #include <algorithm>
 #include <string>
 #include <string_view>
@@ -98,6 +100,35 @@ std::vector<ConfigDifference> network_differences(const std::vector<const config
   });
   // An unwritten link is an empty object. The fields that another config has in it are listed anyway.
   std::erase_if(differences, [](const ConfigDifference& difference) { return difference.pointer == "/network/link"; });
+  return differences;
+}
+
+std::vector<ConfigDifference> stored_network_differences(std::span<const StoredRun> runs) {
+  const auto is_of_first_release = [&](const StoredRun& run) {
+    return run.manifest.version == runs[0].manifest.version;
+  };
+  const bool has_one_release = std::ranges::all_of(runs, is_of_first_release);
+  std::vector<config::Value> configs;
+  configs.reserve(runs.size());
+  std::vector<const config::Value*> pointers;
+  for (const StoredRun& run : runs) {
+    const std::string text = has_one_release ? run.config_text : current_config_text(run);
+    pointers.push_back(&configs.emplace_back(config::parse_json(text, (run.directory / "config.json").string())));
+  }
+  return network_differences(pointers);
+}
+
+std::vector<ConfigDifference> input_differences(std::span<const StoredRun> runs) {
+  std::vector<ConfigDifference> differences;
+  for (const NamedHash& input : runs.front().manifest.inputs) {
+    std::vector<std::string> hashes;
+    for (const StoredRun& run : runs)
+      if (const auto same = std::ranges::find(run.manifest.inputs, input.name, &NamedHash::name);
+          same != run.manifest.inputs.end())
+        hashes.push_back(same->hash);
+    if (hashes.size() == runs.size() && std::ranges::count(hashes, input.hash) < std::ssize(hashes))
+      differences.push_back({input.name, std::move(hashes)});
+  }
   return differences;
 }
 

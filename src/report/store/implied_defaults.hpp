@@ -6,6 +6,7 @@
 #include "stakemine/input/value.hpp"
 #include "stakemine/report/difference.hpp"
 
+#include <span>
 #include <vector>
 
 namespace stakemine::report {
@@ -15,5 +16,11 @@ namespace stakemine::report {
 
 /// config_differences() of configs of networks, with their implied defaults.
 [[nodiscard]] std::vector<ConfigDifference> network_differences(const std::vector<const config::Value*>& configs);
+
+/// The same for stored runs. If several releases have stored them, all get the keys and defaults of this one.
+[[nodiscard]] std::vector<ConfigDifference> stored_network_differences(std::span<const StoredRun> runs);
+
+/// The input files that all runs have under one name, but with other content. The values are their hashes.
+[[nodiscard]] std::vector<ConfigDifference> input_differences(std::span<const StoredRun> runs);
 
 }  // namespace stakemine::report

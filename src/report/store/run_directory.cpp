@@ -34,7 +34,7 @@ namespace {
 namespace fs = std::filesystem;
 
 bool is_run_file(std::string_view name) {
-  return is_file_of(FolderKind::run, name) || name.starts_with(kUnfinishedMark);
+  return is_file_of(FolderKind::run, name) || name.starts_with(kUnfinishedMark) || name == kProgressFile;
 }
 
 // Returns an absolute path, which does not depend on later changes of the working directory, without a trailing slash.

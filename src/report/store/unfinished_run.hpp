@@ -10,6 +10,9 @@ namespace stakemine::report {
 /// A folder has this file while a result is put into it.
 inline constexpr std::string_view kUnfinishedMark = ".stakemine-unfinished";
 
+/// The partial folder has this file while the run is simulated (progress_file.hpp).
+inline constexpr std::string_view kProgressFile = ".stakemine-progress";
+
 /// The path of a working folder of the run that is written to `target`. It is `<target><ending>`, or
 /// `<target>/stakemine-run<ending>` if the target is a mount point or its parent cannot be written.
 [[nodiscard]] std::filesystem::path working_folder_of(const std::filesystem::path& target, std::string_view ending);

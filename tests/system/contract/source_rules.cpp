@@ -364,7 +364,7 @@ Violations guard_violations(const SourceFile& file) {
         "src/report/store/history_file.cpp", "src/report/store/create_parents.cpp",
         "src/report/store/run_directory.cpp", "src/report/store/study_directory.cpp",
         "src/report/store/free_names.cpp", "src/report/store/written_files.cpp",
-        "src/report/store/fill_folder.cpp", "tools/stakemine/browser.cpp"},
+        "src/report/store/fill_folder.cpp", "src/report/store/progress_file.cpp", "tools/stakemine/browser.cpp"},
        "removes or overwrites a file (use RunDirectory or StudyDirectory, which ask report/store/replacing.hpp)"},
       {{"Directory"},
        std::regex(R"re(\bStudyDirectory\b[ \w]*[({][^)}]|make_unique<RunDirectory>|\bRunDirectory \w+[({])re"),

@@ -8,6 +8,7 @@ import {existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync} from
 import {tmpdir} from 'node:os';
 import {join, resolve} from 'node:path';
 import {createInterface} from 'node:readline';
+import {text} from 'node:stream/consumers';
 import {setTimeout} from 'node:timers/promises';
 import {fileURLToPath} from 'node:url';
 import puppeteer from 'puppeteer-core';
@@ -38,9 +39,17 @@ let browser = null, pages = [];
 
 // Returns the link to a new hub.
 export async function startHub(runs, ...options) {
-  const hub = spawn(program, ['hub', runs, ...(options.includes('--port') ? [] : ['--port', '0']), ...options], {cwd: folder, stdio: ['ignore', 'pipe', 'inherit']});
-  hubs.push({hub, ended: once(hub, 'exit')});
+  const hub = spawn(program, ['hub', runs, ...(options.includes('--port') ? [] : ['--port', '0']), ...options], {cwd: folder, stdio: ['ignore', 'pipe', 'pipe']});
+  hubs.push({hub, said: text(hub.stderr), ended: once(hub, 'exit')});
   return (await once(createInterface({input: hub.stdout}), 'line'))[0];
+}
+
+// Ends the hub that was started last as Ctrl-C does, and returns what it has written to standard error.
+export async function stopHub() {
+  const {hub, said, ended} = hubs.pop();
+  hub.kill('SIGINT');
+  await ended;
+  return said;
 }
 
 export async function open(url, width = 1200) {
@@ -49,7 +58,7 @@ export async function open(url, width = 1200) {
     args: ['--no-sandbox', '--disable-gpu'], downloadBehavior: {policy: 'allow', downloadPath: join(folder, 'downloads')}});
   const page = await browser.newPage();
   pages.push(page);
-  page.setDefaultTimeout(120000);
+  page.setDefaultTimeout(Number(process.env.T ?? 120000));
   page.on('pageerror', (error) => problems.push(error.stack));
   page.on('console', (message) => /Content Security Policy/.test(message.text()) && problems.push(message.text()));
   await recordCalls(page);
@@ -71,9 +80,9 @@ export async function downloaded(name) {
 }
 
 // Notes the values that a script has failed to write.
-export function checkText(text) {
-  const found = [...text.matchAll(/undefined|NaN|\[object /g)];
-  problems.push(...new Set(found.map(({index}) => text.slice(Math.max(0, index - 60), index + 60))));
+export function checkText(shown) {
+  const found = [...shown.matchAll(/undefined|NaN|\[object /g)];
+  problems.push(...new Set(found.map(({index}) => shown.slice(Math.max(0, index - 60), index + 60))));
 }
 
 // Hidden parts count too. A config and the licences are not written by the scripts.

@@ -5,6 +5,7 @@ import {cpSync, readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {config, downloaded, folder, open, press, problems, runTests, stakemine, startHub, storedFolders}
   from './browser.mjs';
+import {expectAnswerOf, liftTimeLimit, shownRuns, slider, typeConfig} from './hub_screens.mjs';
 
 const runs = join(folder, 'runs');
 for (const [name, rate] of [['slow', 0.05], ['usual', 0.5], ['fast', 2]])
@@ -12,13 +13,6 @@ for (const [name, rate] of [['slow', 0.05], ['usual', 0.5], ['fast', 2]])
 const link = await startHub(runs);
 // The cells of a row of the answer's table: the first seed and all seeds, with the chosen values and then unchanged.
 const keyFigure = (page, label) => page.evaluate(`[...[...document.querySelectorAll("#range tr")].find((row) => row.cells[0].textContent === "${label}").cells].slice(1).map((cell) => cell.textContent)`);
-// The page ends a simulation after a second, so a slow machine would answer with fewer rounds.
-const liftTimeLimit = (page) => page.evaluateOnNewDocument(`{
-  const send = window.fetch.bind(window);
-  window.fetch = (url, options) => send(url, url === 'api/try' ? {...options, body: options.body.replace('"within_s":1,', '"within_s":600,')} : options);
-}`);
-
-const slider = (pointer) => `#controls input[data-pointer="${pointer}"]`;
 const editedConfig = async (page) => JSON.parse(await page.evaluate('document.getElementById("config").value'));
 
 // Opens a run of this folder in the editor, and checks that the first answer repeats it.
@@ -28,13 +22,8 @@ async function openEditor(runsFolder, run) {
   await page.goto(`${new URL(hub).origin}/network?from=${run}`);
   await page.waitForSelector('#time-to-target[data-seeds="5"]');
   assert.equal(await page.evaluate('document.getElementById("result").dataset.digest'), JSON.parse(readFileSync(join(runsFolder, run, 'summary.json'))).digest);
+  await page.waitForSelector('#controls input:enabled');
   return page;
-}
-
-// Waits until the answer is that of the command line for this file and these changes.
-async function expectAnswerOf(page, file, ...changes) {
-  const {digest} = JSON.parse(stakemine('run', file, ...changes.flatMap((change) => ['--set', change]), '--json', '--out', 'expected', '--force'));
-  await page.waitForSelector(`#result[data-digest="${digest}"]`);
 }
 
 await runTests({
@@ -62,7 +51,7 @@ await runTests({
     assert.equal(await page.evaluate('location.search'), '', 'the token is not left in the address');
     const heads = await page.evaluate('[...document.querySelectorAll("th[data-column]")].map((head) => head.dataset.column)');
     assert.ok(heads.includes('/task/training/learning_rate') && !heads.includes('/task/model/type'), heads);
-    const ids = () => page.evaluate('[...document.querySelectorAll("#runs tr[data-run]")].map((row) => row.dataset.run)');
+    const ids = () => shownRuns(page);
     await press(page, 'th[data-column="/task/training/learning_rate"] button');
     assert.deepEqual(await ids(), ['slow', 'usual', 'fast']);
     await page.keyboard.press('Enter');
@@ -76,6 +65,7 @@ await runTests({
       await press(page, `tr[data-run=${run}] input`, ' ');
     }
     await page.waitForFunction('document.getElementById("runs-chart").dataset.curves === "2"');
+    await page.waitForSelector('#differences table');
     assert.deepEqual(await page.evaluate('[...document.querySelectorAll("#differences tr[data-pointer]")].map((row) => row.dataset.pointer)'), ['/task/training/learning_rate']);
     await page.reload();
     await page.waitForFunction('document.getElementById("runs-chart")?.dataset.curves === "2"');
@@ -85,6 +75,7 @@ await runTests({
     await page.keyboard.type(' accuracy>0.5 round_time<9');
     assert.deepEqual(await ids(), ['fast', 'usual'], 'the filter knows the heads of the table');
     await page.keyboard.type(' acuracy>0.5');
+    await ids();
     assert.match(await page.evaluate('document.getElementById("count").textContent'), /no column is called “acuracy”/);
     assert.ok(heads.includes('attack/reward_share'), heads);
   },
@@ -97,6 +88,7 @@ await runTests({
     await page.waitForFunction('document.getElementById("time-to-target").dataset.seeds === "5"');
     const before = await page.evaluate(digest);
     assert.equal(before, JSON.parse(readFileSync(join(runs, 'usual', 'summary.json'))).digest);
+    await page.waitForSelector('#controls input:enabled');
     assert.ok(await page.evaluate('[...document.querySelectorAll("#controls input")].every((input) => input.max >= 4)'));
     await press(page, '#controls input[data-pointer="/network/hub/bandwidth"]', 'Home');
     await page.waitForFunction(`${digest} !== "${before}"`);
@@ -125,6 +117,7 @@ await runTests({
     await page.goto(`${new URL(own).origin}/network?from=timing`);
     const headline = 'document.getElementById("time-to-target").textContent';
     await page.waitForFunction(`${headline}.startsWith("Round time 2")`);
+    await page.waitForSelector('#controls input:enabled');
     assert.deepEqual(await page.evaluate('[...document.querySelectorAll("#controls input")].map((input) => input.dataset.pointer)'),
         ['/network/hub/bandwidth', '/miners/0/latency/maximum', '/miners/0/count', '/protocol/deadline']);
     await press(page, '#controls input[data-pointer="/protocol/deadline"]', 'ArrowLeft');
@@ -144,8 +137,8 @@ await runTests({
     await press(page, slider('/network/link/latency'), 'ArrowRight');
     await expectAnswerOf(page, 'plain.json', '/network/link/latency=25 ms');
     await page.keyboard.press('ArrowLeft');
-    assert.deepEqual(await editedConfig(page), stored, 'a written latency would bring a window of 3 MB');
     await expectAnswerOf(page, 'plain.json');
+    assert.deepEqual(await editedConfig(page), stored, 'a written latency would bring a window of 3 MB');
 
     await press(page, '#share');
     const saved = String(await downloaded('plain-whatif.html'));
@@ -153,12 +146,10 @@ await runTests({
 
     stored.miners[1].stake = 5;
     delete stored.network.link;
-    await page.$eval('#config', (editor, text) => {
-      editor.value = text;
-      editor.dispatchEvent(new Event('input'));
-    }, JSON.stringify(stored));
+    await typeConfig(page, JSON.stringify(stored));
     const edits = ['/miners/1/stake=5', '/network/link={}'];
     await expectAnswerOf(page, 'plain.json', ...edits);
+    await page.waitForSelector('#controls input:enabled');
     await press(page, slider('/network/link/latency'), 'End');
     await press(page, slider('/network/hub/bandwidth'), 'Home');
     await expectAnswerOf(page, 'plain.json', ...edits, '/network/link/latency=1 s', '/network/hub/bandwidth=1 Mbit/s');
@@ -212,11 +203,12 @@ await runTests({
     stakemine('run', 'star-scaling', '--rounds', '2', '--set', '/miners/0/count=777', '--out', join(runs, 'later'));
     await page.waitForSelector('tr[data-run=later]');
     for (const run of ['later', 'usual']) await press(page, `tr[data-run=${run}] input`, ' ');
+    await page.waitForSelector('#times-chart[data-curves="2"]');
     await page.waitForSelector('#runs-chart[data-curves="1"]');
-    await page.focus('tr[data-run=usual] td:last-child a');
+    await page.focus('tr[data-run=usual] a[target]');
     await page.evaluate('document.getElementById("rows").dispatchEvent(new Event("scroll"))');
     assert.equal(await page.evaluate('document.activeElement.textContent'), 'report', 'scrolling keeps the focus');
-    await press(page, '#comparison .save button:nth-child(2)');
+    await press(page, '#first-figure .save button:nth-child(2)');
     assert.equal((await downloaded('accuracy-over-simulated-time.png')).readUInt32BE(16), 1984);
     assert.equal(await page.evaluate('document.documentElement.scrollWidth'), 390);
   },
@@ -228,6 +220,7 @@ await runTests({
     await page.goto(`${new URL(link).origin}/network?from=seed`);
     await page.waitForSelector('#time-to-target[data-seeds="5"]');
     assert.equal(await page.evaluate('document.getElementById("result").dataset.digest'), digest);
+    await page.waitForSelector('#saved-sliders input');
     await press(page, '#share');
     await downloaded('seed-whatif.html');
     await page.goto(`file://${folder}/downloads/seed-whatif.html`);

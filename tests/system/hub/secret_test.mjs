@@ -92,7 +92,7 @@ await runTests({
   },
 
   async 'the menu of a link can save the report'() {
-    const page = await open(link), report = 'tr[data-run=usual] td:last-child a';
+    const page = await open(link), report = 'tr[data-run=usual] a[target]';
     await showsRuns(page);
     const granted = page.waitForResponse((answer) => answer.url().includes('report.html?ticket='));
     await page.$eval(report, (anchor) => anchor.dispatchEvent(new Event('contextmenu', {bubbles: true})));

@@ -34,7 +34,7 @@ await runTests({
     const link = await hubWith(0), page = await open(link), times = [];
     await page.goto(new URL('/network', link).href);
     await page.waitForSelector('#time-to-target[data-seeds="5"]');
-    await page.focus('#controls input');
+    await (await page.waitForSelector('#controls input:enabled')).focus();
     for (let i = 0; i < 40; ++i) {
       times.push(await milliseconds(async () => {
         await page.keyboard.press(i % 12 < 6 ? 'ArrowLeft' : 'ArrowRight');
@@ -52,8 +52,12 @@ await runTests({
       const first = await milliseconds(() => page.goto(link).then(() => page.waitForSelector('tr[data-run]')));
       const rows = await page.$$eval('tr', (all) => all.length);
       await page.focus('#filter');
-      await page.evaluate(() => addEventListener('beforeinput', ({timeStamp}) => {  // from the key until the next frame is drawn
-        window.reaction = new Promise((resolve) => { requestAnimationFrame(() => window.setTimeout(() => resolve(Math.round(performance.now() - timeStamp)))); });
+      await page.evaluate(() => addEventListener('beforeinput', ({timeStamp}) => {  // from the key until the filtered rows are drawn
+        window.reaction = new Promise((resolve) => {
+          const end = () => window.setTimeout(() => resolve(Math.round(performance.now() - timeStamp)));
+          const look = () => (document.getElementById('rows').ariaBusy ? requestAnimationFrame(look) : end());
+          requestAnimationFrame(look);
+        });
       }));
       for (const key of 'run-1 seed>5') keys.push(await page.keyboard.press(key).then(() => page.evaluate('reaction')));
       console.log(`${runs} runs: first rows ${first} ms, slowest key ${Math.max(...keys)} ms, ${rows} rows`);

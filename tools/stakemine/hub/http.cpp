@@ -42,6 +42,10 @@ bool each_part(std::string_view text, char separator, const See& see) {
 
 }  // namespace
 
+Response json_response(const config::Value& body, int status) {
+  return {.status = status, .body = config::to_json(body)};
+}
+
 Response error_response(int status, std::string_view text) {
   return {.status = status, .body = config::to_json(config::Value::make_object({{"error", text}}))};
 }

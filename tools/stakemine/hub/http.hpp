@@ -2,6 +2,8 @@
 /// A request and its response as plain values, so that the hub's logic knows nothing of sockets.
 #pragma once
 
+#include "stakemine/input/value.hpp"
+
 #include <cstdint>
 #include <optional>
 #include <stop_token>
@@ -33,6 +35,7 @@ struct Response {
   std::vector<std::pair<std::string, std::string>> headers = {};  ///< in addition to those of every response
 };
 
+[[nodiscard]] Response json_response(const config::Value& body, int status = 200);
 /// {"error": text}
 [[nodiscard]] Response error_response(int status, std::string_view text);
 

@@ -4,7 +4,7 @@
 
 #include "stakemine/hub/access.hpp"
 #include "stakemine/hub/http.hpp"
-#include "stakemine/hub/run_files.hpp"
+#include "stakemine/hub/run_table.hpp"
 #include "stakemine/hub/simulations.hpp"
 #include "stakemine/hub/tickets.hpp"
 
@@ -25,7 +25,7 @@ class Hub {
         simulations_(std::move(root), threads, std::move(tell)) {}
 
   [[nodiscard]] const Access& access() const { return access_; }
-  [[nodiscard]] const Simulations& simulations() const { return simulations_; }
+  [[nodiscard]] Simulations& simulations() { return simulations_; }
   /// Never throws for a request's mistakes; they get a status from 400. Without the token or a ticket, a request gets
   /// only the hub's own page, which has no data.
   [[nodiscard]] Response respond(const Request& request);
@@ -34,9 +34,7 @@ class Hub {
   [[nodiscard]] std::optional<Response> public_file(const Request& request, const Target& target) const;
   [[nodiscard]] Response read(const Request& request, const Target& target);
   [[nodiscard]] Response act(const Request& request, const Target& target);
-  [[nodiscard]] Response curves(const Target& target) const;
-  [[nodiscard]] Response config_of(const std::string& run) const;
-  [[nodiscard]] Response share(const config::Value& body, const std::stop_token& stop) const;
+  [[nodiscard]] Response answer(const config::Value& body, const std::stop_token& stop) const;
 
   Access access_;
   Tickets tickets_;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/hub/simulations.hpp"
 
-#include "stakemine/config/document.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/owned_folder.hpp"
 #include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/run_job.hpp"
 #include "stakemine/report/whatif.hpp"
 
+#include "core/shell_command.hpp"
 #include "input/json/json.hpp"
 #include "report/store/json_members.hpp"
 
@@ -26,13 +26,16 @@ using SteadyClock = std::chrono::steady_clock;
 constexpr std::size_t kMostRunning = 16;
 constexpr std::chrono::milliseconds kMessageInterval{110};  // no second has more than ten messages of a run
 
-experiment::ExperimentConfig read(const config::Value& document, std::uint32_t threads) {
-  experiment::ExperimentConfig config = experiment::read_config_value(document, "config", ".");
-  if (threads > 0) config.runtime.threads = threads;
-  return config;
-}
-
 }  // namespace
+
+struct RunState {
+  std::string id;
+  std::string state = "running";
+  std::string started{};
+  std::string error{};
+  std::uint64_t round = 0;
+  bool has_folder = false;
+};
 
 // A run that the hub keeps, with its thread.
 class Simulations::Run final : public experiment::ProgressObserver {
@@ -41,22 +44,21 @@ class Simulations::Run final : public experiment::ProgressObserver {
       : config_(std::move(config)), tell_(tell) {
     report::RunJobOptions options;
     options.out = root / id;
-    options.command_line = {"stakemine", "run", (root / id / "config.json").string()};
+    options.command_line = {"stakemine", "run", root / id / "config.json", "--out", root / id, "--resume"};
     options.progress = this;
     job_.emplace(config_, std::move(options));
     state_.id = std::move(id);
-    state_.state = "running";
     state_.started = report::current_time_utc();
-    state_.rounds = config_.rounds;
-    state_.description = config_.description_text;
-    state_.seed = config_.seed;
-    state_.miners = config_.miner_count();
     say();
     thread_ = std::jthread([this](const std::stop_token& stop) { work(stop); });
   }
 
   void stop() { thread_.request_stop(); }
-  [[nodiscard]] StartedRun state() const {
+  void wait() {
+    if (thread_.joinable()) thread_.join();
+  }
+  [[nodiscard]] const experiment::ExperimentConfig& config() const { return config_; }
+  [[nodiscard]] RunState state() const {
     const std::scoped_lock lock{mutex_};
     return state_;
   }
@@ -79,8 +81,11 @@ class Simulations::Run final : public experiment::ProgressObserver {
  private:
   void work(const std::stop_token& stop) {
     std::string state = "failed", error;
+    bool has_folder = false;
     try {
-      const experiment::Summary summary = job_->run(stop).result.summary;
+      const report::RunJobResult done = job_->run(stop);
+      const experiment::Summary& summary = done.result.summary;
+      has_folder = !done.directory.empty();
       error = report::dead_end(summary);
       if (error.empty()) state = summary.interrupted ? "interrupted" : "done";
     } catch (const std::exception& failure) {
@@ -90,7 +95,8 @@ class Simulations::Run final : public experiment::ProgressObserver {
     {
       const std::scoped_lock lock{mutex_};
       state_.state = std::move(state);
-      error_ = std::move(error);
+      state_.error = std::move(error);
+      state_.has_folder = has_folder;
     }
     std::this_thread::sleep_until(told_ + kMessageInterval);
     say();
@@ -105,10 +111,10 @@ class Simulations::Run final : public experiment::ProgressObserver {
     members.text("run", state_.id);
     members.text("state", state_.state);
     members.count("round", state_.round);
-    members.count("rounds", state_.rounds);
+    members.count("rounds", config_.rounds);
     members.number("virtual_time_s", time_s_);
     members.number("test_accuracy", accuracy_);
-    if (!error_.empty()) members.text("error", error_);
+    if (!state_.error.empty()) members.text("error", state_.error);
     json.end_object();
     tell_(state_.id, std::move(text).str());
   }
@@ -116,9 +122,8 @@ class Simulations::Run final : public experiment::ProgressObserver {
   experiment::ExperimentConfig config_;
   const Tell& tell_;
   mutable std::mutex mutex_;
-  StartedRun state_;
+  RunState state_;
   std::optional<double> time_s_, accuracy_;
-  std::string error_;
   bool is_comparing_ = false;
   SteadyClock::time_point told_ = SteadyClock::now();
   std::optional<report::RunJob> job_;
@@ -132,10 +137,10 @@ Simulations::~Simulations() {
   for (const auto& [id, run] : runs_) run->stop();
 }
 
-std::string Simulations::answer(const config::Value& config, double target, double within_s,
+std::string Simulations::answer(experiment::ExperimentConfig network, double target, double within_s,
                                 const std::stop_token& stop) const {
   const auto began = SteadyClock::now();
-  experiment::ExperimentConfig network = read(config, threads_);
+  if (threads_ > 0) network.runtime.threads = threads_;
   network.report = {.attack_baselines = false, .fault_baselines = false, .privacy_costs = false, .split_pairs = 0};
   report::RunJobOptions options;
   options.time_limit_s = within_s;
@@ -152,8 +157,8 @@ std::string Simulations::answer(const config::Value& config, double target, doub
   return std::move(text).str();
 }
 
-std::string Simulations::start(const config::Value& config) {
-  const experiment::ExperimentConfig network = read(config, threads_);
+std::string Simulations::start(experiment::ExperimentConfig network) {
+  if (threads_ > 0) network.runtime.threads = threads_;
   const std::scoped_lock lock{mutex_};
   if (std::ranges::count_if(runs_, [](const auto& run) { return run.second->state().state == "running"; }) >=
       static_cast<std::ptrdiff_t>(kMostRunning))
@@ -161,7 +166,9 @@ std::string Simulations::start(const config::Value& config) {
   std::filesystem::create_directories(root_);
   for (std::uint64_t number = 1;; ++number) {
     const std::string id = fmt::format("hub-{}", number);
-    if (runs_.contains(id) || path_exists(root_ / id) || path_exists(root_ / (id + ".checkpoints"))) continue;
+    if (runs_.contains(id) || path_exists(root_ / id) || path_exists(root_ / (id + ".checkpoints")) ||
+        path_exists(root_ / (id + ".partial-1")))
+      continue;
     try {
       runs_.emplace(id, std::make_unique<Run>(id, network, root_, tell_));
       return id;
@@ -179,23 +186,40 @@ bool Simulations::stop(const std::string& id) {
   return true;
 }
 
-std::vector<StartedRun> Simulations::started() const {
+OwnRuns Simulations::own_runs() const {
   const std::scoped_lock lock{mutex_};
-  std::vector<StartedRun> all;
+  OwnRuns own;
   for (const auto& [id, run] : runs_) {
-    StartedRun state = run->state();
-    if (!path_exists(root_ / id / "summary.json")) all.push_back(std::move(state));
+    const RunState state = run->state();
+    if (state.state == "running") own.running.push_back(id);
+    if (state.state != "failed" || state.has_folder) continue;
+    own.failed.push_back(config::Value::make_object({{"id", id},
+                                                     {"state", state.state},
+                                                     {"reason", state.error},
+                                                     {"started", state.started},
+                                                     {"description", run->config().description_text},
+                                                     {"digest", nullptr}}));
   }
-  std::ranges::stable_sort(all, std::greater{}, &StartedRun::started);
-  return all;
+  return own;
 }
 
-bool Simulations::has_interrupted() const {
+std::vector<std::string> Simulations::finish() {
   const std::scoped_lock lock{mutex_};
-  return std::ranges::any_of(runs_, [](const auto& run) {
-    const std::string state = run.second->state().state;
-    return state == "running" || state == "interrupted";
-  });
+  for (const auto& [id, run] : runs_) run->stop();
+  std::vector<std::string> lines;
+  for (const auto& [id, run] : runs_) {
+    run->wait();
+    const RunState state = run->state();
+    if (state.state != "interrupted") continue;
+    const std::filesystem::path folder = root_ / id;
+    const bool can_resume =
+        path_exists(folder / "config.json") && run->config().runtime.clock != experiment::Clock::wall;
+    const std::string command =
+        shell_command({"stakemine", "run", folder / "config.json", "--resume", "--out", folder});
+    lines.push_back(fmt::format("{} was interrupted after {} of {} rounds{}", id, state.round, run->config().rounds,
+                                can_resume ? ". To continue it: " + command : ", and cannot be resumed."));
+  }
+  return lines;
 }
 
 }  // namespace stakemine::tools::hub

@@ -2,8 +2,8 @@
 /// The simulations that the hub runs: short ones that answer a question, and kept ones that write run directories.
 #pragma once
 
-#include "stakemine/hub/run_files.hpp"
-#include "stakemine/input/value.hpp"
+#include "stakemine/experiment/config.hpp"
+#include "stakemine/hub/run_table.hpp"
 
 #include <cstdint>
 #include <filesystem>
@@ -32,16 +32,16 @@ class Simulations {
 
   /// Runs a config for at most `within_s` seconds and writes nothing to the disk. \return the response's JSON text.
   /// \throws UserError for an illegal config.
-  [[nodiscard]] std::string answer(const config::Value& config, double target, double within_s,
+  [[nodiscard]] std::string answer(experiment::ExperimentConfig network, double target, double within_s,
                                    const std::stop_token& stop) const;
 
   /// Starts a run with a directory of its own. \return its id. \throws UserError for an illegal config.
-  [[nodiscard]] std::string start(const config::Value& config);
+  [[nodiscard]] std::string start(experiment::ExperimentConfig network);
   /// \return whether this run was running.
   bool stop(const std::string& id);
-  /// Runs that are in progress or have failed.
-  [[nodiscard]] std::vector<StartedRun> started() const;
-  [[nodiscard]] bool has_interrupted() const;
+  [[nodiscard]] OwnRuns own_runs() const;
+  /// Stops all runs, and waits until they are stored. \return a line for each interrupted run, which says how to go on.
+  [[nodiscard]] std::vector<std::string> finish();
 
  private:
   class Run;

@@ -21,7 +21,7 @@ namespace stakemine::tools::hub {
 namespace {
 
 // A text at the root of a JSON file; empty if there is none.
-std::string text_in(const std::optional<RunFile>& file, std::string_view key) {
+std::string text_in_file(const std::optional<RunFile>& file, std::string_view key) {
   constexpr std::uint64_t kLargestFile = 1 << 20;
   if (!file || file->bytes() > kLargestFile) return {};
   try {
@@ -109,8 +109,8 @@ config::Value study_row(const std::filesystem::path& root, const std::string& id
   config::Value row = config::Value::make_object(
       {{"id", id},
        {"kind", known == kKinds.end() ? other_kind : known->first},
-       {"started", text_in(file("manifest.json"), "started")},
-       {"description", text_in(file(file("sweep.json") ? "sweep.json" : "config.json"), "description")}});
+       {"started", text_in_file(file("manifest.json"), "started")},
+       {"description", text_in_file(file(file("sweep.json") ? "sweep.json" : "config.json"), "description")}});
   if (!has_page) row.set("unfinished", true);
   return row;
 }
