@@ -3,7 +3,7 @@
 'use strict';
 
 const kMostCurves = 12, kMostDifferences = 200;
-const kRoundTimeFigure = {label: 'round time', unit: 'seconds'};
+const kRoundTime = 'duration_s', kRoundTimeFigure = {label: 'round time', unit: 'seconds'};
 const nextComparison = latestOnly();
 
 // The hub reads each curve once, however often the selection changes.
@@ -24,25 +24,30 @@ function lineOf({run, x, low, high}, style, isRoundTime) {
   return {name: run, colour, dash, x: points.map(([at]) => at), y: points.map(([, y]) => y)};
 }
 
-// Returns notes on what is not drawn.
-async function drawRuns(runs, signal) {
-  const column = runs.find((run) => run.curve)?.curve;
-  const measured = runs.filter((run) => column && run.curve === column);
-  const simulated = runs.filter((run) => run.clock !== 'wall');
-  const [qualities, times] = await Promise.all([
-    Promise.all(measured.map((run) => curveOf(run, column))),
-    Promise.all(simulated.map((run) => curveOf(run, 'duration_s')))]);
+// Draws a column of these runs into the chart with this name, and returns the errors. Each of `all` has its own style.
+async function drawColumn(name, {runs, all, column}, signal) {
+  const curves = await Promise.all(runs.map((run) => curveOf(run, column)));
   if (signal.aborted) return [];
-  const linesOf = (curves, isRoundTime) => curves.filter((curve) => !curve.error)
-      .map((curve) => lineOf(curve, runs.findIndex((run) => run.id === curve.run), isRoundTime));
-  const drawTimes = (name) =>
-    drawCurves(byId(`${name}-chart`), byId(`${name}-key`), linesOf(times, true), null, kRoundTimeFigure);
+  const isRoundTime = column === kRoundTime;
+  const lines = curves.filter((curve) => !curve.error)
+      .map((curve) => lineOf(curve, all.findIndex((run) => run.id === curve.run), isRoundTime));
+  const figure = isRoundTime ? kRoundTimeFigure : listed.figures[column];
+  drawCurves(byId(`${name}-chart`), byId(`${name}-key`), lines, null, figure);
+  return curves.map((curve) => curve.error);
+}
+
+// Returns notes on what is not drawn.
+async function drawRuns(all, signal) {
+  const column = all.find((run) => run.curve)?.curve;
+  const measured = all.filter((run) => column && run.curve === column);
+  const simulated = all.filter((run) => run.clock !== 'wall');
   byId('first-figure').hidden = !measured.length && !simulated.length;
   byId('second-figure').hidden = !measured.length || !simulated.length;
-  if (column) drawCurves(byId('runs-chart'), byId('runs-key'), linesOf(qualities, false), null, listed.figures[column]);
-  drawTimes(column ? 'times' : 'runs');
-  const others = (drawn) => runs.filter((run) => !drawn.includes(run)).map((run) => run.id).join(', ');
-  return [...new Set([...qualities, ...times].map((curve) => curve.error)),
+  const errors = column ? await drawColumn('runs', {runs: measured, all, column}, signal) : [];
+  if (signal.aborted) return [];
+  errors.push(...await drawColumn(column ? 'times' : 'runs', {runs: simulated, all, column: kRoundTime}, signal));
+  const others = (drawn) => all.filter((run) => !drawn.includes(run)).map((run) => run.id).join(', ');
+  return [...new Set(errors),
     column && others(measured) && `No ${listed.figures[column].label} is drawn for ${others(measured)}.`,
     others(simulated) && `The times of ${others(simulated)} are real, so no round times are drawn for them.`];
 }
@@ -65,9 +70,6 @@ function differencesTable(runs, {fields, inputs}) {
 }
 
 async function showRanking(runs, signal) {
-  byId('differences').replaceChildren();
-  byId('ranking').textContent = runs.length < 2 ? 'Select another run to compare.' : 'Comparing…';
-  if (runs.length < 2) return;
   const asked = new URLSearchParams(runs.map((run) => ['run', run.id]));
   const {status, data} = await request(`compare?${asked}`, undefined, signal);
   if (signal.aborted) return;
@@ -82,9 +84,12 @@ async function compare(ids) {
   const unfinished = known.filter((id) => !runsById.get(id).digest);
   const runs = stored.slice(0, kMostCurves);
   byId('comparison').hidden = !known.length;
-  const [notes] = await Promise.all([drawRuns(runs, signal), showRanking(runs, signal)]);
+  byId('differences').replaceChildren();
+  byId('ranking').textContent = runs.length < 2 ? 'Select another run to compare.' : 'Comparing…';
+  const notes = await drawRuns(runs, signal);
   if (signal.aborted) return;
   if (unfinished.length) notes.push(`There is no result of ${unfinished.join(', ')}.`);
   if (stored.length > runs.length) notes.push(`Only the first ${runs.length} of ${stored.length} runs are compared.`);
   byId('comparison-note').textContent = notes.filter(Boolean).join(' ');
+  if (runs.length > 1) await showRanking(runs, signal);
 }

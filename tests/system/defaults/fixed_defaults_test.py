@@ -53,11 +53,11 @@ class Studies(unittest.TestCase):
         file.write_text(json.dumps(config))
         return file
 
-    def command(self, *words: object, suffix: str = "") -> tuple[Path, str]:
+    def command(self, *words: object, suffix: str = "", cwd: Path | None = None) -> tuple[Path, str]:
         """Returns the result's path, and what was printed, in one line."""
         out = self.new_path(suffix)
         command = [PROGRAM, *map(str, words), "--out", str(out)]
-        ended = subprocess.run(command, capture_output=True, text=True, check=False, cwd=self.folder)
+        ended = subprocess.run(command, capture_output=True, text=True, check=False, cwd=cwd or self.folder)
         self.assertEqual(ended.returncode, 0, ended.stderr)
         return out, " ".join(ended.stdout.split())
 
@@ -65,8 +65,8 @@ class Studies(unittest.TestCase):
         sweep = {"base": str(self.saved(base)), "axes": axes, "repetitions": 1, "metrics": ["virtual_time_s"]}
         return self.saved(sweep | {"new_seeds": False, **fields})
 
-    def digest_of_run(self, *words: object) -> str:
-        out, _ = self.command("run", *words)
+    def digest_of_run(self, *words: object, cwd: Path | None = None) -> str:
+        out, _ = self.command("run", *words, cwd=cwd)
         return str(json.loads((out / "summary.json").read_text())["digest"])
 
     def sweep(self, base: Config, axes: list[Config], **fields: object) -> tuple[list[str], Path, str]:
@@ -117,7 +117,8 @@ class Studies(unittest.TestCase):
         self.assertEqual(sorted(kept), sorted(digests))
         quoted = re.findall(r'"[^" ]*stakemine run (?:[^"\\]|\\.)*"', (out / "report.html").read_text())
         commands = {json.loads(text) for text in quoted if "--seed" in text}
-        self.assertEqual(sorted(self.digest_of_run(*shlex.split(line)[2:]) for line in commands), sorted(digests))
+        repeated = [self.digest_of_run(*shlex.split(line)[2:], cwd=out) for line in commands]
+        self.assertEqual(sorted(repeated), sorted(digests))
 
     def test_a_plan_of_one_field_keeps_the_aggregators(self) -> None:
         question = ["--least", "/network/hub/bandwidth=10Mbit/s,10Gbit/s", "--require", "round_s <= 6 s", "--seeds", 1]

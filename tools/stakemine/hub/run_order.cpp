@@ -6,7 +6,6 @@
 #include "stakemine/hub/run_columns.hpp"
 
 #include "input/json/json.hpp"
-#include "input/text/code_points.hpp"
 #include "input/text/known_units.hpp"
 
 #include <algorithm>
@@ -84,28 +83,19 @@ std::vector<Term> terms_of(std::string_view filter) {
   return terms;
 }
 
-std::string folded(const Value& value) {
-  return config::folded_text(value.is_string() ? value.string() : config::to_json(value));
-}
-
-// Outcomes are shown with spaces, and stored with underscores.
 std::string as_compared(const Value& value) {
-  std::string text = folded(value);
-  std::ranges::replace(text, '_', ' ');
-  return text;
+  return searched_form(value.is_string() ? value.string() : config::to_json(value));
 }
 
 Test test_of_word(const std::string& word) {
   if (word == "or" || word == "not")
     throw UserError(fmt::format("“{}” is not known; a run must match all terms, and != excludes a value", word));
-  return [wanted = as_compared(word)](const RunRow& row) {
-    const auto has_word = [&](const Value& value) {
-      return value.is_string() && as_compared(value).find(wanted) != std::string::npos;
+  return [wanted = searched_form(word)](const RunRow& row) {
+    const auto has_word = [&](const char* key) {
+      return searched_form(row.text(key)).find(wanted) != std::string::npos;
     };
-    const auto shown_has_word = [&](const char* key) { return has_word(row.text(key)); };
-    const auto field_has_word = [&](const auto& field) { return has_word(field.second.value); };
-    return std::ranges::any_of(std::array{"id", "state", "outcome", "description", "started"}, shown_has_word) ||
-           std::ranges::any_of(row.fields, field_has_word);
+    return row.texts_of_fields.find(wanted) != std::string::npos ||
+           std::ranges::any_of(std::array{"id", "state", "outcome", "description", "started"}, has_word);
   };
 }
 
@@ -195,7 +185,7 @@ RunRows sorted(const RunRows& rows, std::string_view column) {
     } else if (const std::optional<Amount> amount = amount_of(*value)) {
       keyed.emplace_back(Key{false, amount->number, ""}, row);
     } else {
-      keyed.emplace_back(Key{true, 0, natural_key(folded(*value))}, row);
+      keyed.emplace_back(Key{true, 0, natural_key(as_compared(*value))}, row);
     }
   }
   std::ranges::stable_sort(keyed, [&](const auto& one, const auto& other) {

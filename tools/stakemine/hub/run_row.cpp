@@ -6,6 +6,7 @@
 #include "stakemine/hub/table_rows.hpp"
 
 #include "input/json/json.hpp"
+#include "input/text/code_points.hpp"
 #include "report/store/implied_defaults.hpp"
 #include "report/store/unfinished_run.hpp"
 
@@ -26,6 +27,7 @@ void collect_fields(const Value& value, const std::string& pointer, RunRow& row)
       collect_fields(value.array()[i], fmt::format("{}/{}", pointer, i), row);
   } else {
     row.fields.emplace_back(pointer, FieldValue{value, config::to_json(value)});
+    if (value.is_string()) row.texts_of_fields += searched_form(value.string()) + '\n';
   }
 }
 
@@ -56,6 +58,12 @@ void copy_members(const Value& from, std::initializer_list<const char*> keys, Va
 std::string RunRow::text(std::string_view key) const {
   const Value* const value = run.find(key);
   return value != nullptr && value->is_string() ? value->string() : "";
+}
+
+std::string searched_form(std::string_view text) {
+  std::string folded = config::folded_text(text);
+  std::ranges::replace(folded, '_', ' ');
+  return folded;
 }
 
 RunRow stored_row(const std::filesystem::path& root, const std::string& id) {

@@ -26,10 +26,14 @@ struct RunRow {
   std::int64_t modified_ns = 0;  ///< of its summary
   /// The pointers and values of its config, with the defaults that a stored config leaves out.
   std::vector<std::pair<std::string, FieldValue>> fields{};
+  std::string texts_of_fields{};  ///< one on each line, in searched_form()
 
   /// A text of `run`; empty if there is none.
   [[nodiscard]] std::string text(std::string_view key) const;
 };
+
+/// A text as the filter compares it: without letter case, and with a space for each _, as the table shows outcomes.
+[[nodiscard]] std::string searched_form(std::string_view text);
 
 /// Reads the folder ROOT/ID, which has a summary. \throws UserError with the reason if it is damaged.
 [[nodiscard]] RunRow stored_row(const std::filesystem::path& root, const std::string& id);
