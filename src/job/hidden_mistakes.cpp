@@ -74,6 +74,25 @@ bool can_read_twice(const ConfigInput& input) {
   return !input.text.empty() || config::is_standard_input(input.file) || config::FileStamp::of(input.file).is_regular;
 }
 
+// Appends the errors that the corrections have not caused to `lines`. Returns those that may hide further ones.
+std::vector<config::Mistake> read_again(const std::function<void()>& read, const Corrections& corrections,
+                                        std::vector<std::string>& lines) {
+  std::vector<config::Mistake> open;
+  try {
+    read();
+  } catch (const config::Mistakes& further) {
+    for (const config::Mistake& mistake : further.mistakes()) {
+      if (corrections.may_have_caused(mistake.text)) continue;
+      lines.push_back(mistake.text);
+      if (further.can_read_again()) open.push_back(mistake);
+    }
+  } catch (const UserError& error) {
+    for (const std::string& line : error.lines())
+      if (!corrections.may_have_caused(line)) lines.push_back(line);
+  }
+  return open;
+}
+
 }  // namespace
 
 std::vector<std::string> hidden_mistakes(ConfigInput input, const config::Mistakes& first,
@@ -85,19 +104,7 @@ std::vector<std::string> hidden_mistakes(ConfigInput input, const config::Mistak
   std::vector<std::string> lines;
   std::vector<config::Mistake> open = first.mistakes();
   for (int reading = 0; reading < kMaxReadings && !open.empty() && corrections.add(open); ++reading) {
-    open.clear();
-    try {
-      check(input);
-    } catch (const config::Mistakes& further) {
-      for (const config::Mistake& mistake : further.mistakes()) {
-        if (corrections.may_have_caused(mistake.text)) continue;
-        lines.push_back(mistake.text);
-        if (further.can_read_again()) open.push_back(mistake);
-      }
-    } catch (const UserError& error) {
-      for (const std::string& line : error.lines())
-        if (!corrections.may_have_caused(line)) lines.push_back(line);
-    }
+    open = read_again([&] { check(input); }, corrections, lines);
   }
   if (lines.empty()) return {};
   lines.insert(lines.begin(),
