@@ -58,7 +58,7 @@ export async function open(url, width = 1200) {
     args: ['--no-sandbox', '--disable-gpu'], downloadBehavior: {policy: 'allow', downloadPath: join(folder, 'downloads')}});
   const page = await browser.newPage();
   pages.push(page);
-  page.setDefaultTimeout(Number(process.env.T ?? 120000));
+  page.setDefaultTimeout(120000);
   page.on('pageerror', (error) => problems.push(error.stack));
   page.on('console', (message) => /Content Security Policy/.test(message.text()) && problems.push(message.text()));
   await recordCalls(page);

@@ -101,11 +101,15 @@ await runTests({
     await waitForText(other, '#errors', /^line \d+: /);
     await other.type('#config', ' ');
     await page.bringToFront();
-    const asked = [];
-    page.on('dialog', (question) => asked.push(question.type()) && question.accept());
+    // The other tab has stored its own draft, so this one asks before it is left.
+    const file = await page.$('#file');
+    for (const leave of [() => page.select('#source', 'quorum'), () => file.uploadFile(join(folder, 'network.json'))]) {
+      const stayed = new Promise((resolve) => page.once('dialog', (question) => resolve(question.dismiss())));
+      await Promise.all([leave(), stayed]);
+    }
+    page.on('dialog', (question) => question.accept());
     await page.reload();
     await waitForText(page, '#errors', /^line \d+: /);
-    assert.deepEqual(asked, ['beforeunload'], 'the other tab has stored its own draft');
     assert.equal(await textOf(page, '#config'), broken);
     await press(page, '#discard');
     await expectAnswerOf(page, config);

@@ -50,6 +50,8 @@ await runTests({
     await waitForText(page, stateOf('hub-1'), /^round /);
     await press(page, 'tr[data-run=hub-1] button');
     await waitForText(page, stateOf('hub-1'), /^interrupted$/);
+    rmSync(join(runs, 'hub-1/summary.json'));
+    await waitForText(page, '#left-out', /hub-1not listedit is damaged: summary\.json is missing/);
     rmSync(join(runs, 'hub-1'), {recursive: true});
     await page.waitForSelector('#no-runs:not([hidden])');
   },

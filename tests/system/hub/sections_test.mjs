@@ -251,6 +251,13 @@ const studies = {
     game: {pairs: 64, deviations: [idle], repairs: [], dynamics: false},
   }), 'Thresholds'),
 
+  async 'incentives under which a single member gains'() {
+    const game = {pairs: 64, deviations: [idle], repairs: [], dynamics: false};
+    const miners = [{...kGame.miners[0], work_cost: 5e7}];
+    const page = await expectIn(result('incentives', {...kGame, task: {type: 'synthetic', shards: 64}, miners, game}));
+    assert.match(await page.$eval('#coalitions', (part) => part.textContent), /One member of owners gains alone/);
+  },
+
   async 'stress tests, alone and compared'() {
     const repeated = stress('--messages', '100', '--threads', '1,2', '--repetitions', '2');
     const long = stress('--duration', '4', '--set', '/load=full_mailbox');
