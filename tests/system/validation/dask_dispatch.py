@@ -5,6 +5,9 @@ Two cases give `message_time` and the latency, and the others are predicted. It 
 
 A job is timed from the beginning of its first task to the end of its last. Dask's `worker-saturation` is 1, so that a
 worker holds one task at a time.
+
+Short tasks have the largest errors. The scheduler sends to each worker at most once every 5 ms, and competes with the
+workers for the cores. So the fitted `message_time` is longer than that of a scheduler on its own machine.
 """
 
 import argparse

@@ -2,6 +2,7 @@
 """Records a job on two Dask workers, and predicts its time on 4 to 32 (docs/reference/validation.md).
 
 The tasks sleep for lognormal times, and all workers are processes on loopback. The script prints a Markdown table.
+The record has the times and the order of the tasks, and the latency. Nothing is fitted to the predicted jobs.
 """
 
 import argparse

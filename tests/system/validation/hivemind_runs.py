@@ -6,6 +6,10 @@ github.com/cirquit/hivemind-multi-cloud at 654cc023 (artifacts/wandb): the colum
 epoch, and each peer's own rate in samples a second. The order of the runs gives the places of those with few T4s.
 
 Only the slowest stream decides the time of the exchange, so two regions stand for any number of them. Nothing is fitted.
+A peer's peak rate is the paper's 1.1 Gbit/s.
+
+Without `all_to_all`, the model is a ring with one stream for each peer, and predicts longer rounds. That is closer in
+setting F, and for the eight runs of setting E within Europe, where its largest error is 21 % instead of 29 %.
 """
 
 import csv

@@ -5,7 +5,18 @@ In measured_curves.json, a node is one machine, and each config has the computin
 other fit is that of the link's bandwidth, on four machines.
 
 pollux_curves.json has further batch sizes of four models, on the cluster and at the sizes of the curve "pollux-bert".
-They are from github.com/petuum/adaptdl at de25dcc9, simulator/traces. The parameter counts are the usual ones.
+They are from github.com/petuum/adaptdl at de25dcc9, simulator/traces. The parameter counts are the usual ones. That
+cluster was a placement group of Amazon EC2, where a TCP flow may reach 10 Gbit/s. The config "horovod" assumes the
+usual 5 Gbit/s. Its settings were chosen among six variants for "horovod-resnet101", so judge it by the further curves.
+
+Curves from one source are not independent. The nine curves are the easier half of a set of 18. The whole set is not
+shipped, so nothing recomputes its figures:
+
+  prediction                        within 15 %  median error  largest error
+  a miner is a machine              9 of 18      18 %          61 %
+  straight line                     9 of 18      13 %          62 %
+  a miner is a machine, calibrated  12 of 16     9 %           61 %
+  a + b/n                           14 of 16     9 %           43 %
 """
 
 import csv

@@ -4,6 +4,10 @@
 The file is a JSON list. Each stage has "cores" (of each executor), "task_s" (in the order of the tasks) and
 "measured_s" (from the first launch to the last finish). The script prints a Markdown table. It fails unless the
 recorded times predict at least 28 of 30 stages within 10 %.
+
+The manual's stages are from the event logs of NVIDIA/spark-rapids-tools at 6e038871, and are not shipped. Each ran
+alone and without failures, on one to ten executors. In the simulation, each core fetches its tasks from a shared queue,
+with a latency of 2 ms.
 """
 
 import argparse

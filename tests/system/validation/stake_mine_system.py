@@ -2,7 +2,13 @@
 """Predicts the measured rounds of a real Stake Mine system, and checks the tables in docs/reference/validation.md.
 
 Nothing is fitted. The script also fails if the warning about packet loss misses a round that is predicted over 10 % too
-short, or appears for more than one round that is predicted well.
+short, or appears for more than one round that is predicted well. The warning's thresholds, in
+src/experiment/summary/shared_links.cpp, were chosen for these cases.
+
+stake_mine_system.json has the method, and each case's config and rounds. Further measurements show that lost packets
+cause the large errors. With a queue of 1 s instead of 100 ms, "near-and-far-16" takes 2.32 s, and "later-quorum-24"
+loses 51 % of its work, as predicted. With BBR, "near-and-far-16" takes 2.51 s. In "advice-servers-64", the machine was
+short of CPU time, so the measured round is probably too long.
 """
 
 import argparse
