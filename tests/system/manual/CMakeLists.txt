@@ -22,7 +22,8 @@ add_test(NAME Manual.ConfigIndex COMMAND sh -c "tools/config_index | diff config
 add_test(NAME Manual.ExportSubnet COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/export_subnet_test.py)
 add_test(NAME Manual.Help COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/help_test.py $<TARGET_FILE:stakemine>)
 add_test(NAME Manual.Pictures COMMAND ${PROJECT_SOURCE_DIR}/tools/pictures $<TARGET_FILE:stakemine> --check)
+add_test(NAME Manual.RuleLabels COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/rule_labels_test.py)
 stakemine_add_test_with_tools(NAME Manual.Site TOOLS mkdocs doxygen
   COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/site_test.py)
 set_tests_properties(Manual.Pages Manual.Tutorials Manual.Commands Manual.Help Manual.Pictures Manual.Site
-  Manual.ConfigIndex PROPERTIES TIMEOUT 300)
+  Manual.ConfigIndex Manual.RuleLabels PROPERTIES TIMEOUT 300)
