@@ -52,7 +52,8 @@ class Stages(unittest.TestCase):
 
     def test_all_adds_modules_and_cases(self):
         plain, whole = run_ci()[2], run_ci("all")[2]
-        for words in ("--target all_module_tests", "all=1 ctest --preset tsan", "all=1 test", "conda_check"):
+        targets = "--target all_module_tests", "--target threaded_tests"
+        for words in (*targets, "all=1 ctest --preset tsan", "all=1 test", "conda_check"):
             self.assertEqual((words in plain, words in whole), (False, True), words)
 
     def test_the_workflow_has_each_stage(self):
