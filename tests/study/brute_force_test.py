@@ -4,6 +4,8 @@
 STAKEMINE_STUDIES and STAKEMINE_GAMES are the numbers of cases.
 """
 
+import sys
+from pathlib import Path
 import functools
 import itertools
 import json
@@ -13,6 +15,10 @@ import statistics
 import unittest
 
 from study_case import StudyCase
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from few_cases import slow
 
 VOTES = {"validators": [{"count": 4, "latency": "100 ms"}], "consensus": {"type": "quorum", "attempts": 1}}
 
@@ -130,6 +136,7 @@ class BruteForce(StudyCase):
                     break
             yield words, statistics.fmean(gains) - 3 * statistics.stdev(gains) / seeds**0.5
 
+    @slow
     def test_no_advised_repair_leaves_a_gain(self):
         checked = 0
         for case in range(int(os.environ.get("STAKEMINE_GAMES", 1))):

@@ -1,12 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
 """Each line that `scale` decides on describes its own file, and that file stays usable."""
 
+import sys
+from pathlib import Path
 import re
 import shlex
 import subprocess
 import unittest
 
 from study_case import PROGRAM, StudyCase
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from few_cases import slow
 
 TASK = {"type": "synthetic", "shards": 600, "shard_work": "1 Gflop", "shard_size": 0, "result_size": 0}
 FLEET = {"rounds": 1, "task": TASK, "miners": [{"count": 8}, {"count": 2, "speed": "11 Gflop/s"}]}
@@ -127,6 +133,7 @@ class Lines(Case):
         self.assertIn(warning, self.page_data("out")["answer_basis"].replace("The runs", "the runs"))
         self.assertNotIn("runs end", self.flat(PARTITION, "60,240", "--no-advice", "--rounds=30"))
 
+    @slow
     def test_a_change_that_saves_no_time_has_a_reason(self):
         said = self.flat(PARTITION, "60,240", "--repetitions=1")
         self.assertRegex(said, r"Decision: 240 nodes, ([\d.]+ s) a round, with 1 change \(as written: \1\)")
@@ -185,6 +192,7 @@ class Lines(Case):
         said = self.flat(FLEET | {"miners": miners}, "10", "--repetitions=1")
         self.assertIn("80.0 % of the miners are idle, among them the whole group `phones`.", said)
 
+    @slow
     def test_probing_is_not_listed_beside_heartbeats(self):
         miners = [{"count": 16}, {"count": 4, "speed": "20 Gflop/s"}]
         protocol = {"deadline": "1 h", "dispatch": {"chunk": 100, "heartbeat": True}}

@@ -1,11 +1,17 @@
 # SPDX-License-Identifier: Apache-2.0
 """The decision of `scale` keeps the user's machines and job, can be run, and names what it has not tried."""
 
+import sys
+from pathlib import Path
 import shlex
 import subprocess
 import unittest
 
 from study_case import PROGRAM, StudyCase
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from few_cases import slow
 
 TASK = {"type": "synthetic", "shards": 600, "shard_work": "1 Gflop", "shard_size": 0, "result_size": 0}
 FLEET = {"rounds": 2, "task": TASK, "miners": [{"count": 8}, {"count": 2, "speed": "11 Gflop/s"}]}
@@ -94,6 +100,7 @@ class Race(StudyCase):
         self.assertAlmostEqual(decided["time_s"], sum(times_s) / len(times_s))
         self.assertTrue(decided["low"] < decided["time_s"] < decided["high"])
 
+    @slow
     def test_no_setting_gives_fast_cheats_more_work(self):
         cheat = {"count": 1, "speed": "3 Gflop/s", "behavior": "sign_flip"}
         self.scale(FLEET | {"task": TASK | {"shards": 4000}, "miners": [{"count": 98}, {"speed": 1e8}, cheat]}, "100")

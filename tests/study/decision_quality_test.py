@@ -15,6 +15,10 @@ from decisions_draws import draw_further, draw_original
 from decisions_scoring import asks_for, run_study, score_study
 from decisions_simulator import Simulator
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from few_cases import slow
+
 
 class YardstickCase(StudyCase):
     @classmethod
@@ -34,15 +38,18 @@ class Decisions(YardstickCase):
     def test_a_mixed_fleet(self):
         self.check(draw_original(1, 30), {"equal", "mixed"})
 
+    @slow
     def test_large_results(self):
         self.check(draw_original(1, 33), {"large"})
 
+    @slow
     def test_crashes(self):
         self.check(draw_original(1, 25), {"crashes"})
 
     def test_a_ring(self):
         self.check(draw_further(1, 7), {"ring"})
 
+    @slow
     def test_miners_from_a_table(self):
         self.check(draw_further(1, 5), {"table"})
 
@@ -74,6 +81,7 @@ class PlantedDecisions(YardstickCase):
     def test_the_winners_of_the_brute_force_pass(self):
         self.assertEqual(self.failed_checks(self.best_settings, self.best), [])
 
+    @slow
     def test_a_faster_miner_in_the_copy_of_the_table_fails(self):
         self.write("study/copy.csv", self.case.files["fleet.csv"].replace("0.5 Gflop/s", "1 Gflop/s", 1))
         self.assertIn("machines", self.failed_checks(self.best_settings, self.best))

@@ -1,11 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """Follows the decision of `scale`, and checks that it is right."""
 
+import sys
 import re
 import unittest
 from pathlib import Path
 
 from star_case import BY_STAKE, CRASHES, STAR, Case
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from few_cases import slow
 
 FAST_LINKS = {"rounds": 4, "network": {"hub": {"bandwidth": 1e10}, "link": {"bandwidth": 1e8, "latency": 0.02}}}
 
@@ -27,6 +32,7 @@ class Decisions(Case):
                   "protocol": {"dispatch": {}}}
         self.assertIn("Decision: 30 nodes, 100 s a round, as written", self.on(config, "scale", "--nodes", "10,30,100"))
 
+    @slow
     def test_a_smaller_size_wins_with_its_own_option(self):
         config = {
             "rounds": 4,
@@ -40,6 +46,7 @@ class Decisions(Case):
         self.assertLess(self.decided()["nodes"], 1000)  # Their results alone need 80 s.
         self.assertLess(self.decided()["time_s"], 80)
 
+    @slow
     def test_an_overloaded_size_does_not_mislead_the_search(self):
         config = {
             "rounds": 3,
@@ -53,6 +60,7 @@ class Decisions(Case):
         self.assertLess(self.decided()["time_s"], 1.15 * 25.3)
         self.assertEqual((self.decided()["lost_share"], self.decided("hardware")["nodes"]), (0, 400))
 
+    @slow
     def test_the_decision_completes_the_job(self):
         config = {
             **STAR,
@@ -88,6 +96,7 @@ class Decisions(Case):
         first = self.read("out/advice.json")[0]
         self.assertEqual((first["set"], first["adds_hardware"]), (self.decided()["set"], False))
 
+    @slow
     def test_a_promise_that_depends_on_the_seeds_says_so(self):
         config = {
             **FAST_LINKS,
@@ -97,6 +106,7 @@ class Decisions(Case):
         self.assertRegex(self.on(config, "scale", "--nodes", "400"), r"Decision: 400 nodes, \d+ s ± \d s a round")
         self.assertEqual(self.decided()["seeds"], 20)
 
+    @slow
     def test_the_decision_counts_and_states_lost_work(self):
         config = {
             "rounds": 4,
@@ -110,6 +120,7 @@ class Decisions(Case):
         self.assertRegex(said, r"as written: (30|29(\.\d)?) s, losing \d\d")
         self.assertLess(self.decided()["lost_share"], 0.002)
 
+    @slow
     def test_a_decision_under_attack_keeps_the_accuracy(self):
         quickstart = Path(__file__).resolve().parents[2] / "configs/quickstart.json"
         said = self.call("scale", str(quickstart), "--nodes", "10,100", "--out", "out")
@@ -127,6 +138,7 @@ class Decisions(Case):
         said = self.on(config, "scale", "--nodes", "300")
         self.assertRegex(said, r"round time is 0\.40\d s; .* a round \(0\.40\d s in longer runs\), as written")
 
+    @slow
     def test_the_decision_keeps_the_quorum_of_the_user(self):
         config = {
             "rounds": 4,
@@ -161,11 +173,13 @@ class Decisions(Case):
         self.on(STAR, "scale", "--nodes", "25,100", "--no-advice", "--repetitions", "3", "--threads", "2")
         self.assertEqual([row["shared_machine"] for row in self.rows("out/times.csv")], ["0", "1", "1"] * 2)
 
+    @slow
     def test_the_search_turns_sums_off(self):
         sums = ["--set", "/protocol/accumulate=true", "--set", "/task/result_size=1kB"]
         self.on(CRASHES, "scale", "--nodes", "30", *sums)
         self.assertIs(self.decided()["set"]["/protocol/accumulate"], False)
 
+    @slow
     def test_crashes_under_the_first_seed_hide_no_option(self):
         config = {
             **STAR,
@@ -178,6 +192,7 @@ class Decisions(Case):
             self.on(config, "scale", "--nodes", "20", "--seed", seed)
             self.assertIn("/network/hub/servers", self.text("out/advice.json"))
 
+    @slow
     def test_a_gain_that_grows_in_longer_runs_is_confirmed(self):
         config = {
             "rounds": 3,

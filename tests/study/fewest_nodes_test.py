@@ -1,10 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """`scale` names the fewest nodes that are nearly as fast, keeps the job, and offers the remedies that it needs."""
 
+import sys
+from pathlib import Path
 import re
 import unittest
 
 from study_case import StudyCase
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from few_cases import slow
 
 SINGLE = {"queue": "shared", "chunk": 1}
 FAST_LINKS = {"hub": {"bandwidth": "1 Gbit/s"}, "link": {"bandwidth": "1 Gbit/s", "latency": "0.5 ms"}}
@@ -40,6 +46,7 @@ class FewestNodes(Case):
         self.scale(tasks(500, "40 min"), "400,1000")
         self.assertEqual(self.decided()["nodes"], 500)
 
+    @slow
     def test_names_a_larger_design_that_is_slightly_faster(self):
         network = tasks(2000, "40 ms") | {"network": {"link": {"latency": "60 ms"}}}
         network["protocol"] = {"dispatch": {"chunk": 1}, "message_time": "2 ms"}
@@ -51,6 +58,7 @@ class FewestNodes(Case):
         time_s = self.summary("network.json", f"--set=/miners/0/count={faster['nodes']}", *sets)["round_s"]
         self.assertAlmostEqual(self.summary("out/decision.json")["round_s"] / time_s, faster["times_as_fast"], delta=0.005)
 
+    @slow
     def test_keeps_the_spare_machines_that_insure_against_stragglers(self):
         network = tasks(20, "10 s") | {"rounds": 2}
         network["miners"] = [{"count": 4, "slowdown": {"type": "share_of_rounds", "share": 0.05, "factor": 6}}]
@@ -62,6 +70,7 @@ class FewestNodes(Case):
         self.assertGreater(without_spares, 1.3 * largest)
         self.assertLess(decided, 1.1 * largest)
 
+    @slow
     def test_long_tasks_leave_no_decision_far_from_the_largest_size(self):
         network = tasks(600, {"type": "lognormal", "median": "2 s", "sigma": 0.8})
         self.scale(network | {"network": {"link": {"latency": "50 ms"}}}, "20,100,400,700")
@@ -71,6 +80,7 @@ class FewestNodes(Case):
         decided, largest = self.printed_json("sweep", "check.json", "--seeds=200")["summary"]
         self.assertLess(decided["mean"], 1.06 * largest["mean"])
 
+    @slow
     def test_the_curve_with_the_best_settings_has_times_that_were_simulated(self):
         self.scale(LARGE_INPUTS, "2,5,80")
         self.assertEqual([row["settings"] for row in self.table("best curve")], ["of the decision"] * 2 + ["as written"])
@@ -85,6 +95,7 @@ class Budget(Case):
         runs = re.findall(r"@(\S+) messages\t.*@(\S+) /work/rounds", self.text("out/trials.journal"))
         return sum(float(messages) * float(rounds) for messages, rounds in runs)
 
+    @slow
     def test_bounds_a_study_without_a_miniature(self):
         task = {"type": "synthetic", "shards": 4800, "shard_time": "5 s", "shard_size": "20 kB", "result_size": "20 kB"}
         miners = [{"name": "good", "count": 199}, {"name": "throttled", "count": 1, "speed": "0.05 Gflop/s"}]

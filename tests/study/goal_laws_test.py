@@ -1,11 +1,17 @@
 # SPDX-License-Identifier: Apache-2.0
 """A plan of one field and a sweep judge by the same rules, whichever figures their conditions name."""
 
+import sys
+from pathlib import Path
 import os
 import random
 import unittest
 
 from study_case import StudyCase
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from few_cases import slow
 
 ALL_CASES = os.environ.get("STAKEMINE_ALL_CASES") == "1"
 CHEATS = {"seed": 1, "rounds": 5, "task": {"type": "synthetic", "shards": 100, "shard_time": "1 s"},
@@ -76,6 +82,7 @@ class GoalCase(StudyCase):
 
 
 class Laws(GoalCase):
+    @slow
     def test_a_plan_and_a_sweep_accept_the_same_values(self):
         draw = random.Random(1)
         seen = set()
@@ -90,6 +97,7 @@ class Laws(GoalCase):
                     seen |= set(planned.values())
         self.assertEqual(seen, {False, True})
 
+    @slow
     def test_a_further_condition_makes_no_value_acceptable(self):
         for network, pointer, ends in (QUESTIONS[1], QUESTIONS[4]):
             figures = self.figures_of(network)
@@ -101,6 +109,7 @@ class Laws(GoalCase):
                     verdicts = self.verdicts_of_plan(pointer, ends, *conditions, "round_s <= 1000")
                     self.assertEqual({verdicts[value] for value in rejected & verdicts.keys()}, {False})
 
+    @slow
     def test_a_further_condition_makes_no_cell_of_a_sweep_acceptable(self):
         for network, pointer, values in [(BUFFERED, "/protocol/asynchronous/buffer", [1, 16]),
                                          (CHECKED, "/protocol/deadline", [8, 40])]:

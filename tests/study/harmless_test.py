@@ -14,6 +14,10 @@ from harm_draws import draw_shipped
 from harm_judge import Judge, seconds
 from harm_programs import Program
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from few_cases import slow
+
 SHARDS = {"type": "synthetic", "shards": 48, "shard_time": "1 s"}
 # A validator needs a second for each update, so 19 updates are rated in time.
 RATED = {
@@ -123,6 +127,7 @@ class TimeLimits(Case):
         self.assertEqual(slower["quorum"]["uncommitted"], 0, self.said)
         self.assertLess(slower["round_s"], 20, self.said)  # As written, it takes over a minute.
 
+    @slow
     def test_a_fitted_limit_on_a_link_that_would_lose_packets_gets_a_caution(self):
         task = {"type": "synthetic", "shards": 4096, "shard_time": "76 us", "shard_size": 0, "result_size": 528}
         links = {"hub": {"bandwidth": "100 Mbit/s"}, "link": {"bandwidth": "10 Mbit/s", "latency": "2 ms"}}
@@ -135,11 +140,13 @@ class TimeLimits(Case):
         self.assertIn("/protocol/deadline=", hardware)
         self.assertNotIn("may be too short", hardware)
 
+    @slow
     def test_the_wait_for_a_silent_leader_is_fitted(self):
         for has_ratings in False, True:
             self.scale_votes({"timeout": "1 s", "leader": {"timeout": "5 min"}}, has_ratings)
             self.assertIn("the longest wait for a leader", self.said)
 
+    @slow
     def test_the_wait_for_lost_votes_is_fitted(self):
         for has_ratings in False, True:
             self.scale_votes({"timeout": "5 min", "attempts": 10}, has_ratings, faults={"loss": {"rate": "5 %"}},
@@ -190,6 +197,7 @@ class Ratings(Case):
 
 
 class Fallback(Case):
+    @slow
     def test_a_size_that_diverges_under_one_seed_leaves_the_decision_to_another(self):
         self.folder.mkdir(exist_ok=True)
         _, network, _ = draw_shipped(Judge(Program(PROGRAM, self.folder)), 1, 3)
@@ -201,6 +209,7 @@ class Fallback(Case):
 
 
 class UnluckySeeds(Case):
+    @slow
     def test_crashes_in_both_seeds_of_the_climb_do_not_rule_out_the_largest_size(self):
         # Under the seeds 81 and 82, crashes strike 48 nodes, but not 24. These need 800 / 24 s even without a crash.
         task = {"type": "synthetic", "shards": 800, "shard_work": "1 Gflop", "shard_size": "1 kB", "result_size": "500 kB"}
@@ -212,6 +221,7 @@ class UnluckySeeds(Case):
 
 
 class OrderOfGroups(Case):
+    @slow
     def test_the_decision_keeps_its_promise_and_its_wrong_work_with_the_groups_reversed(self):
         batch = {"type": "timing", "parameters": "125M", "number_size": "fp16", "step_work": "4 Pflop", "shards": 512}
         fleet = [{"name": "fast", "count": 2, "speed": "150 Tflop/s"}, {"name": "slow", "count": 6, "speed": "20 Tflop/s"}]
@@ -236,10 +246,12 @@ class Lines(Case):
         self.assertRegex(said, r"It is slower than as written, by 3[01]\.")  # The ratings take 32 s instead of 20 s.
         self.assertIn("In return: missed ratings 0 % instead of 100 %; unpaid miners 0 % instead of 100 %.", said)
 
+    @slow
     def test_a_slower_decision_names_the_wrong_work_that_it_saves(self):
         _, network, _ = draw_shipped(Judge(Program(PROGRAM, self.folder)), 10161, 41)
         self.assertRegex(self.scale(network, "12,24,48"), r"slower than as written, by [\d.]+ %. In return: wrong or unused work 10")
 
+    @slow
     def test_a_gain_that_the_warm_up_hides_is_named(self):
         for start, words in ("up", "In return:"), ("steady_state", "little time in these runs, but it takes"):
             outages = {"type": "exponential", "up": "5 min", "down": "1 min", "start": start}
@@ -303,6 +315,7 @@ class Lines(Case):
         said = self.scale({"rounds": 1, "task": task, "miners": [{}], "network": hub}, "2,3")
         self.assertRegex(said, r"Decision: 3 nodes.*More nodes can gain little, because the coordinator or its link is busy 8\d")
 
+    @slow
     def test_runs_that_miss_a_rare_crash_do_not_deny_the_gain_of_a_protection(self):
         task = {"type": "synthetic", "shards": 8000, "shard_time": "1 s"}
         faults = {"churn": [{"type": "exponential", "up": "365 d", "down": "10 min", "start": "up"}]}
@@ -334,17 +347,20 @@ class Lines(Case):
 
 
 class Yardstick(StudyCase):
+    @slow
     def test_drawn_cases_are_harmless(self):
         for number in 1, 18, 29, 30:  # They have votes, far miners, ratings and a tree.
             judge = Judge(Program(PROGRAM, self.folder))
             text, harm = score(judge, *draw_shipped(judge, 1, number))
             self.assertEqual(harm, {"slower": [], "outcome": [], "brittle": []}, text)
 
+    @slow
     def test_asynchronous_votes_survive_longer_latencies(self):
         judge = Judge(Program(PROGRAM, self.folder))
         text, harm = score(judge, *draw_shipped(judge, 8161, 39))
         self.assertEqual(harm["brittle"], [], text)
 
+    @slow
     def test_a_small_share_of_slashed_stake_is_named(self):
         judge = Judge(Program(PROGRAM, self.folder))
         text, harm = score(judge, *draw_shipped(judge, 2, 15))  # It slashes 4 % of the honest stake; a smaller size, none.

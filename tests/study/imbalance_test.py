@@ -1,9 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
 """Tests the diagnosis of load imbalance, and the advice of `scale` under the Stake Mine algorithm."""
 
+import sys
+from pathlib import Path
 import unittest
 
 from study_case import StudyCase
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from few_cases import slow
 
 BY_STAKE = {"type": "by_stake", "value": "1 Gflop/s"}
 PARETO = {"type": "pareto", "minimum": 1, "alpha": 2}
@@ -102,6 +108,7 @@ class Runs(Case):
 
 
 class Advice(Case):
+    @slow
     def test_the_first_advice_for_skewed_stakes_loses_no_work(self):
         for sigma in (0, 0.3):
             with self.subTest(sigma=sigma):
@@ -128,6 +135,7 @@ class Advice(Case):
         self.assertIn({"/allocation/weighting": "nominal_speed"}, [option["set"] for option in self.advice()])
         self.assertNotIn("split their stake", said)
 
+    @slow
     def test_advice_multiplies_a_distribution(self):
         links = {
             "/miners/0/bandwidth/value": {"type": "by_stake", "value": "10 Mbit/s"},

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """`scale` screens a large network on a miniature, keeps to its budget, and shows how far it is."""
 
+import sys
+from pathlib import Path
 import json
 import os
 import pty
@@ -11,6 +13,10 @@ import subprocess
 import unittest
 
 from study_case import PROGRAM, StudyCase
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from few_cases import slow
 
 # A miniature of 32 miners makes networks of a few hundred large.
 SMALL_MINIATURE = "--miniature=32"
@@ -38,6 +44,7 @@ class Case(StudyCase):
 
 
 class Miniatures(Case):
+    @slow
     def test_it_decides_as_the_oracle_does(self):
         for miners in FLEET, STRAGGLERS:
             oracle = self.scale("--miniature=256", miners=miners)
@@ -52,6 +59,7 @@ class Miniatures(Case):
         replayed_s = self.summary("out/decision.json", "--rounds=60", "--seed=900")["round_s"]
         self.assertAlmostEqual(decided["time_s"] / replayed_s, 1, delta=0.12, msg=self.said)
 
+    @slow
     def test_a_short_deadline_stays_although_few_runs_show_no_need_for_it(self):
         crashes = {"churn": [{"type": "exponential", "up": "30 min", "down": "60 s"}]}
         # Without it, one round in fifteen waits for minutes.
@@ -63,6 +71,7 @@ class Miniatures(Case):
         self.assertLess(float(self.decided()["set"]["/protocol/deadline"].removesuffix("s")), 100, said)
         self.assertNotIn("--no-advice", said)
 
+    @slow
     def test_a_queue_races_although_its_miniature_meets_no_crash(self):
         crashes = {"churn": [{"type": "exponential", "up": "4 h", "down": "30 s"}]}
         task = TASK | {"shards": 4000, "result_size": "500 kB"}
@@ -86,11 +95,13 @@ class Miniatures(Case):
         self.assertRegex(self.said, r"Bottleneck at 2,048 nodes: load imbalance")
         self.assertEqual(self.rows("out/limits.csv")[0]["miniature"], "")
 
+    @slow
     def test_the_time_as_written_has_the_seeds_of_the_promise(self):
         # No crash strikes under the five seeds of the table, whose round takes 10 s.
         self.scale("--nodes=256", SMALL_MINIATURE, **RARE_CRASHES)
         self.assertGreater(float(re.search(r"as written: ([\d.]+) s", self.said)[1]), self.decided()["time_s"], self.said)
 
+    @slow
     def test_a_line_says_if_its_longer_runs_end_before_the_outages_settle(self):
         outages = {"churn": [{"type": "exponential", "up": "40 h", "down": "10 h"}]}
         self.scale("--nodes=256", SMALL_MINIATURE, faults=outages, protocol={"deadline": "2 h"})
@@ -114,6 +125,7 @@ class Miniatures(Case):
         self.assertRegex(self.said, r"ottleneck[^.]*`island`")
         self.assertLess(self.decided()["time_s"], 25, self.said)  # As written, its results need over 30 s.
 
+    @slow
     def test_crashes_that_strike_under_few_seeds_are_measured_at_the_real_size_and_called_uncertain(self):
         self.scale("--nodes=256", SMALL_MINIATURE, "--seed=3", **RARE_CRASHES)
         self.assertIn("The bottleneck at 256 nodes is uncertain. It may be faults", self.said)
@@ -186,6 +198,7 @@ class Interruption(Case):
         self.assertEqual(process.wait(), 130, shown)
         return shown.decode()
 
+    @slow
     def test_ctrl_c_leaves_the_best_design_so_far_and_the_command_that_resumes(self):
         self.write("network.json", {"rounds": 2, "task": TASK | {"shards": 10_000}, "miners": STRAGGLERS})
         study = ["scale", "network.json", "--nodes=100,1000", "--threads=1"]

@@ -8,6 +8,7 @@
 
 #include "input/json/json.hpp"
 #include "study/runs/changes.hpp"
+#include "support/few_cases.hpp"
 #include "support/scratch_path.hpp"
 
 #include <algorithm>
@@ -389,7 +390,8 @@ TEST(LimitSearch, GoesOnFromEveryPartOfItsJournal) {
   const Remedy expected = search(study, whole).sizes.front().remedies.at(0);
   const std::vector<TrialRecord> records = whole.records();
   EXPECT_TRUE(found_limits(study, records).is_complete());
-  for (std::size_t kept = study.trial_count(); kept < records.size(); kept += 7) {
+  const std::size_t step = test::few_or_all<std::size_t>(records.size() / 4, 7);
+  for (std::size_t kept = study.trial_count(); kept < records.size(); kept += step) {
     Journal part = Journal::in_memory();
     for (std::size_t index = 0; index < kept; ++index) part.append(records[index]);
     EXPECT_FALSE(found_limits(study, part.records()).is_complete());

@@ -1,10 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """Studies repeat their answers for longer, and confirm nothing that holds only during the warm-up."""
 
+import sys
+from pathlib import Path
 import re
 import unittest
 
 from study_case import StudyCase
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from few_cases import slow
 
 TASK = {"type": "synthetic", "shards": 240, "shard_time": "0.5 s", "shard_size": 0, "result_size": 100}
 CALM = {"seed": 1, "rounds": 3, "task": TASK, "miners": [{"count": 12}]}
@@ -148,6 +154,7 @@ class Scaling(LongRunCase):
         self.assertIn("in longer runs, the best size is 20 nodes", text)
         self.assertRegex(text, r"Tested for \d+ rounds with 200 nodes; without `--no-advice`")
 
+    @slow
     def test_an_option_whose_gain_fades_is_not_the_first(self) -> None:
         network = CALM | {
             "rounds": 5,
@@ -163,6 +170,7 @@ class Scaling(LongRunCase):
         quorum = self.read("out/advice.json")[options.index(["/protocol/quorum"])]
         self.assertAlmostEqual(quorum["long_run_lost_share"], 5 / 65, delta=0.015)
 
+    @slow
     def test_an_unconfirmed_option_gets_longer_runs_too(self) -> None:
         network = {
             "seed": 1,

@@ -1,10 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """The advice of `scale` and the values of plans hold under seeds that their searches have not used."""
 
+import sys
+from pathlib import Path
 import unittest
 from statistics import fmean, geometric_mean
 
 from study_case import StudyCase
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from few_cases import slow
 
 PARETO = {"type": "pareto", "minimum": 5, "alpha": 1.5}
 TASK = {"type": "synthetic", "shards": 256, "shard_time": 0.2}
@@ -46,6 +52,7 @@ class Case(StudyCase):
 
 
 class Advice(Case):
+    @slow
     def test_a_deadline_leaves_room_for_a_larger_top_stake(self):
         lossy = JOB | {"rounds": 6, "faults": {"loss": {"rate": 0.01}}, "protocol": {"deadline": 60}}
         deadlines = set()
@@ -57,6 +64,7 @@ class Advice(Case):
                     deadlines.add((option["new_seeds"], option["confirmed"]))
         self.assertEqual(deadlines, {(20, True)})
 
+    @slow
     def test_a_gain_of_the_first_seed_alone_is_no_advice(self):
         main = {"count": 3, "stake": PARETO, "speed": {"type": "lognormal", "median": 1e9, "sigma": 0.4}}
         main["slowdown"] = {"type": "lognormal", "sigma": 0.3}
@@ -91,6 +99,7 @@ class Advice(Case):
         self.assertIn({"/protocol/deadline": "250ms"}, [option["set"] for option in advice])
         self.assertIn("time limits", [row["without"] for row in self.rows("out/limits.csv")])
 
+    @slow
     def test_a_half_lost_job_gets_retries(self):
         churn = [{"type": "weibull", "up": "5 h", "down": "5 min", "up_shape": 10, "effect": "leave"}]
         task = TASK | {"shards": 200, "shard_time": "4 h"}

@@ -1,10 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """Studies let one seed stand for all only if no shard is rounded at random."""
 
+import sys
+from pathlib import Path
 import statistics
 import unittest
 
 from sweep_case import Case
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from few_cases import slow
 
 # The default rounding now and then gives a shard to a slow miner with a small stake.
 SMALL_STAKES = {
@@ -38,6 +44,7 @@ class Chance(Case):
         self.call("sweep", "replay.json", "--out=replay", "--force")
         return statistics.fmean(float(row["round_s"]) for row in self.rows("replay/sweep.csv"))
 
+    @slow
     def test_a_promise_holds_under_other_seeds(self):
         for network, nodes in (ROUNDED_BATCH, 10), (EQUAL_IN_TREE, 12):
             with self.subTest(nodes):

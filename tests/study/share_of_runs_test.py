@@ -1,11 +1,17 @@
 # SPDX-License-Identifier: Apache-2.0
 """Conditions that must hold in a share of the runs, on a network whose shares follow from a formula."""
 
+import sys
+from pathlib import Path
 import math
 import unittest
 from statistics import NormalDist
 
 from study_case import StudyCase
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from few_cases import slow
 
 SPEED, COUNT = "/miners/0/speed", "/miners/0/count"
 SIGMA, MINERS, LIMIT_S = 0.5, 4, 10
@@ -77,6 +83,7 @@ class ShareOfRuns(StudyCase):
         faults = {"faults": {"loss": {"rate": "0.05 %"}}, "protocol": {"deadline": "30 s"}}
         self.write("network.json", {"seed": seed, "rounds": 1, "task": task, "miners": [{"count": 20}]} | faults)
 
+    @slow
     def test_all_studies_reach_a_share_that_lies_far_from_the_end_of_their_search(self):
         self.lose_messages()
         axis = {"pointer": COUNT, "range": {"from": 1, "to": 1000, "count": 30, "spacing": "logarithmic"}}

@@ -1,10 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """No standard design beats the decision of `scale`, its races are paired, and a resumed study equals a new one."""
 
+import sys
+from pathlib import Path
 import unittest
 from statistics import fmean
 
 from study_case import StudyCase
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from few_cases import slow
 
 # With a miniature of 32 miners, a network of 320 can hide its few odd machines. Each miner then works for 20 s.
 LARGE = ["--nodes=320", "--miniature=32"]
@@ -38,17 +44,20 @@ class RareThings(Case):
             self.scale(EQUAL | {"miners": [{"count": 320, "speed": speeds}]}, *LARGE, f"--seed={seed}")
             self.assertLess(self.decided()["time_s"], 25, self.said)  # As written, it needs 200 s.
 
+    @slow
     def test_rare_stragglers(self):
         miners = [{"count": 320, "slowdown": {"type": "share_of_rounds", "share": 0.001, "factor": 10}}]
         for seed in 1, 11, 21:
             self.scale(EQUAL | {"miners": miners}, *LARGE, f"--seed={seed}")
             self.assertLess(self.replayed_s(), 25, self.said)
 
+    @slow
     def test_rare_crashes(self):
         for seed in 1, 11:
             self.scale(CRASHES, *LARGE, f"--seed={seed}")
             self.assertLess(self.replayed_s(), 25, self.said)
 
+    @slow
     def test_a_written_tree_gives_way_to_a_queue(self):
         self.scale(CRASHES | {"exchange": {"type": "tree", "aggregators": 4}}, *LARGE)
         self.assertLess(self.replayed_s(), 25, self.said)
@@ -59,6 +68,7 @@ class RareThings(Case):
         self.scale(network, *LARGE)
         self.assertEqual(self.read("out/decision.json")["exchange"]["type"], "tree", self.said)
 
+    @slow
     def test_a_tree_under_crashes_gets_a_fitted_wait(self):
         self.scale({"rounds": 8, "task": TASK | {"shards": 1024, "shard_time": "1 s", "shard_size": "10 kB", "result_size": "5 MB"},
                     "miners": [{"count": 256}], "network": {"hub": {"bandwidth": "1 Gbit/s"}},
@@ -66,6 +76,7 @@ class RareThings(Case):
                     "faults": {"churn": [{"type": "exponential", "up": "1 h", "down": "1 min"}]}}, "--nodes=32,128,256", "--seed=1")
         self.assertIn("/exchange/wait", self.decided()["set"], self.said)
 
+    @slow
     def test_written_retries_do_not_cost_the_fitted_deadline(self):
         stake = {"type": "lognormal", "median": 5, "sigma": 1}
         miners = [{"count": 10, "stake": 50, "bandwidth": "1 Gbit/s", "cores": 32, "speed": "2 Gflop/s"},
@@ -89,6 +100,7 @@ class RareThings(Case):
         self.write("out/decision.json", network | standard)
         self.assertLess(decided_s, 1.1 * self.replayed_s(), self.said)
 
+    @slow
     def test_a_queue_that_gains_only_with_sums(self):
         task = TASK | {"shards": 500, "shard_time": "4 s", "result_size": "20 MB", "reference_speed": "1 Gflop/s"}
         miners = [{"count": 12}, {"count": 4, "speed": "10 Gflop/s"}]
@@ -128,6 +140,7 @@ class Rows(Case):
         self.assertEqual(set(self.decided()["set"]), {"/protocol/deadline", "/protocol/reassign"}, self.said)
         self.assertLess(self.decided()["lost_share"], 0.03)
 
+    @slow
     def test_a_long_asynchronous_deadline_is_fitted(self):
         # A miner that crashes is missed for the whole deadline, although its shard takes 2 s and its outage 10 s.
         protocol = {"mode": "asynchronous", "asynchronous": {"buffer": 4}, "deadline": "1 h"}
@@ -153,6 +166,7 @@ class Rows(Case):
 
 
 class Resuming(Case):
+    @slow
     def test_a_resumed_study_equals_a_new_one_with_the_same_options(self):
         outages = CRASHES | {"rounds": 2, "faults": {"churn": [{"type": "exponential", "up": "2 h", "down": "1 h"}]}}
         for first, then in [(["--budget=1e5"], ["--budget=3e6"]), (["--budget=3e6"], ["--budget=1e5"]),
@@ -164,6 +178,7 @@ class Resuming(Case):
                 for name in ANSWERS:
                     self.assertEqual(self.text(f"out/{name}"), self.text(f"new/{name}"), name)
 
+    @slow
     def test_an_earlier_decision_is_not_lost_in_silence(self):
         for options, reason in (["--budget=1000"], "give another answer"), (["--no-advice"], "other sizes or options"):
             self.scale(CRASHES | {"rounds": 3}, *LARGE, out=reason)

@@ -1,9 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
 """The decision of `scale` depends on the machines and the job, and not on the settings from which it starts."""
 
+import sys
+from pathlib import Path
 import unittest
 
 from study_case import StudyCase
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from few_cases import slow
 
 NO_SIZES = {"type": "synthetic", "shard_size": 0, "result_size": 0}
 STRAGGLERS = {"type": "share_of_rounds", "share": 0.05, "factor": 5}
@@ -99,6 +105,7 @@ class Settings(Case):
         decided = self.scale(2, task=listed(([20] + [1] * 7) * 8), miners=miners, protocol=protocol)
         self.check(decided, {"/protocol/dispatch/per_core": True}, 31)
 
+    @slow
     def test_a_queue_with_checks_needs_pieces(self):
         # Without pieces, the best queue has chunks of one shard, and no single step leads from there to "guided".
         speed = {"type": "by_stake", "value": "500 Mflop/s", "sigma": 0.5}
@@ -135,6 +142,7 @@ class Settings(Case):
         decided = self.scale(16, rounds=10, task=BATCH | {"step_time": 400}, miners=[{"slowdown": STRAGGLERS}], network=GIGABIT)
         self.assertLess(decided["time_s"], 40, self.said)
 
+    @slow
     def test_a_batch_gets_shards_and_retries(self):
         faults, protocol = crashes("30 min", "3 min"), {"deadline": 120}
         decided = self.scale(16, rounds=10, task=BATCH | {"step_time": 600}, network=GIGABIT, faults=faults, protocol=protocol)
@@ -156,6 +164,7 @@ class Settings(Case):
 
 
 class Guards(Case):
+    @slow
     def test_chunks_of_one_shard_keep_the_number_of_shards(self):
         protocol = {"deadline": 690, "dispatch": {"queue": "shared"}}
         decided = self.scale(64, seed=4389, rounds=5, task=timing("10M", 1000, shards=240), faults=crashes(5000, 30), protocol=protocol,
@@ -193,6 +202,7 @@ class Guards(Case):
         changes = self.decided()["set"]
         self.assertEqual((changes["/exchange/type"], changes["/protocol/dispatch/queue"]), ("hub", "guided"))
 
+    @slow
     def test_a_queue_keeps_its_protection_against_crashes_that_the_climb_has_not_met(self):
         task = {"type": "synthetic", "shards": 4000, "shard_time": 1, "shard_size": "1 kB", "result_size": "500 kB"}
         network = {"hub": {"bandwidth": "8 Gbit/s"}, "link": {"bandwidth": "100 Mbit/s", "latency": "30 ms"}}
@@ -200,6 +210,7 @@ class Guards(Case):
                    protocol={"deadline": "600 s", "reassign": 2})
         self.assertLess(self.round_s("--rounds=60", "--seed=900"), 13, self.said)  # Computing takes 10.4 s.
 
+    @slow
     def test_a_levelling_invents_no_link(self):
         task = NO_SIZES | {"shards": 640, "shard_time": 1, "shard_size": "20 MB"}
         self.scale("16,32", task=task, network=regions(downlink="100 Mbit/s") | GIGABIT)
@@ -222,6 +233,7 @@ class Guards(Case):
 
 
 class SeedsAndSizes(Case):
+    @slow
     def test_the_seed_does_not_decide_the_veto_on_wrong_work(self):
         stake = {"type": "lognormal", "median": 10, "sigma": 1}
         miners = [{"count": 22, "stake": stake}, {"count": 2, "behavior": "sign_flip", "stake": stake}]
@@ -237,6 +249,7 @@ class SeedsAndSizes(Case):
         decided = self.scale("10,100,1000", "--repetitions=2", task=task, miners=miners, network={"hub": {"bandwidth": "1 Gbit/s"}})
         self.assertLess(decided["time_s"], 9.7, self.said)
 
+    @slow
     def test_sizes_that_lose_do_not_change_the_decision(self):
         config = {
             "seed": 684,

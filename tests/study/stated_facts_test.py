@@ -1,10 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """The results of `run`, `scale` and `stress` state the facts that a user needs to judge them."""
 
+import sys
+from pathlib import Path
 import re
 import unittest
 
 from star_case import BY_STAKE, CRASHES, STAR, Case
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from few_cases import slow
 
 
 class Facts(Case):
@@ -36,6 +42,7 @@ class Facts(Case):
         self.assertIn("error rate", self.table("curve")[0])
         self.assertNotIn("error rate", said.split("more with --verbose")[1])
 
+    @slow
     def test_a_stress_test_names_the_invariants_that_it_counts(self):
         said = self.on({**STAR, "task": {**STAR["task"], "shards": 20}}, "stress", "--threads", "2")
         names = re.search(r"held (no message lost.*?) exercised", said)[1].split(", ")

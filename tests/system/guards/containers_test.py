@@ -1,12 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
 """Studies on imitated servers keep to their limits of threads and memory, and give the results of a single core."""
 
+import sys
+from pathlib import Path
 import itertools
 import json
 import os
 import resource
 
 from program import ProgramTest, main
+
+sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
+
+from few_cases import slow
 
 MB = 10**6
 NETWORK = {
@@ -85,6 +91,7 @@ class Containers(ProgramTest):
                 done = self.on_server(2, *self.studies[1], "--set=/repetitions=1", status=None, **limit)
                 self.assertIn(done.returncode, (0, 1, 2), done.stderr)
 
+    @slow
     def test_new_seeds_get_the_memory_of_the_first_runs(self):
         self.write_network(300_000)
         axis = {"pointer": "/allocation/type", "values": ["dhondt", "largest_remainder"]}
@@ -93,6 +100,7 @@ class Containers(ProgramTest):
         self.assertIn("confirmed on 2 new seeds", done.stdout.lower())
         self.assertNotIn("memory", done.stdout)
 
+    @slow
     def test_work_goes_on_with_fewer_threads(self):
         limits = ({"threads": 6}, {"threads": 32}, {"ulimit": resource.RLIMIT_AS}, {"ulimit": resource.RLIMIT_DATA})
         for words in (*self.studies, RUN):
@@ -145,6 +153,7 @@ class Containers(ProgramTest):
                 self.assertIn((done.returncode, done.stderr.count("lower --threads")), ((0, 0), (1, 1)), done.stderr)
                 self.assertEqual(self.results(16, *words, "--resume", "--threads", "1"), expected)
 
+    @slow
     def test_the_peak_stays_within_the_limit(self):
         (self.folder / "sys/fs/cgroup").mkdir(parents=True)
         self.on_server(1, *self.studies[0])

@@ -5,6 +5,7 @@
 that the page shows.
 """
 
+import sys
 import http.client
 import json
 import pathlib
@@ -12,6 +13,10 @@ import re
 import subprocess
 
 from program import PROGRAM, ProgramTest, main, some_of
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "support"))
+
+from few_cases import slow
 
 CONFIGS = pathlib.Path(__file__).resolve().parents[3] / "configs"
 TASK = {"type": "synthetic", "shards": 40, "shard_work": "1 Mflop"}
@@ -83,6 +88,7 @@ class StoredRunTest(ProgramTest):
 
 
 class ReadBack(StoredRunTest):
+    @slow
     def test_shipped_networks(self):
         networks = shipped_networks()
         self.assertGreater(len(networks), 30)

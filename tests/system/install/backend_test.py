@@ -77,6 +77,7 @@ class BackendTest(unittest.TestCase):
         elif shutil.which("apt-get"):
             self.assertIn("apt-get install libtbb-dev libfmt-dev", message)
 
+    @slow
     def test_a_wheel_has_module_command_and_libraries(self):
         wheel = self.folder / backend.pack_wheel(BUILD, str(self.folder))
         with zipfile.ZipFile(wheel) as archive:

@@ -1,10 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs tools/bootstrap as on a new machine. Its PATH has only stand-ins for the installers, so nothing is installed."""
 
+import sys
+from pathlib import Path
 import re
 import unittest
 
 from new_machine import ROOT, STAND_INS, NewMachine
+
+sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
+
+from few_cases import slow
 
 # These names stand for the groups of packages. An option must install its own, and none of the others.
 SUITE = {"g++", "libgtest-dev", "pybind11-dev", "web", "hub"}
@@ -34,6 +40,7 @@ class Bootstrap(unittest.TestCase):
         self.assertEqual(done.returncode, status, done.stderr)
         return done.stdout + done.stderr
 
+    @slow
     def test_each_option_installs_its_packages_once(self):
         for option, expected in EXPECTED.items():
             with self.subTest(option):

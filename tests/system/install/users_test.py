@@ -1,11 +1,17 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs the README's two commands as a user who is not root, on an imitated bare system."""
 
+import sys
+from pathlib import Path
 import os
 import shutil
 import unittest
 
 from new_machine import STAND_INS, NewMachine, write_script
+
+sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
+
+from few_cases import slow
 
 RUN = ("tools/run", "quickstart")
 TEST = ("tools/test",)
@@ -68,6 +74,7 @@ class Users(unittest.TestCase):
         self.expect(0, TEST, RIGHTS="free")
         self.assertNotIn("sudo", self.expect(0, TEST))
 
+    @slow
     def test_each_kind_of_conda_makes_the_environment_once(self):
         for program in ("bin/micromamba", "bin/mamba", "bin/conda", "elsewhere/conda"):
             with self.subTest(program):

@@ -16,6 +16,10 @@ sys.path.append(str(ROOT / "tools"))
 
 from linters import clang_tidy  # noqa: E402
 
+sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
+
+from few_cases import slow  # noqa: E402
+
 SETTINGS = [
     "tools/lint",
     "tools/bootstrap",
@@ -69,6 +73,7 @@ class Lint(unittest.TestCase):
         self.assertEqual(done.returncode, status, done.stdout)
         return done.stdout
 
+    @slow
     def test_accepts_clean_files_that_use_older_ones(self):
         same_name = '#include "old.hpp"\n\nconst int kTwice = 2 * BadName();\n'
         files = {
@@ -121,6 +126,7 @@ class Lint(unittest.TestCase):
         self.assertNotIn('"run"', output)
         self.assertIn("failed: names in pages", output)
 
+    @slow
     def test_the_real_pages_declare_each_name_once(self):
         done = subprocess.run(["tools/lint", "src/report/page/pages.json"], cwd=ROOT, capture_output=True, text=True)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
@@ -135,6 +141,7 @@ class Lint(unittest.TestCase):
         self.assertEqual(sum(unit not in before for unit in after), 1)
         self.assertCountEqual([file for unit in after for file in unit], files + added)
 
+    @slow
     def test_checks_again_after_a_header_has_changed(self):
         source = {"src/a/new.cpp": '#include "old.hpp"\n\nconst int kTwice = 2 * BadName();\n'}
         self.lint(source, 0)

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The manual builds as a site with search and an API reference, and a broken link stops that."""
 
+import sys
 import html
 import json
 import re
@@ -8,6 +9,10 @@ import subprocess
 import tempfile
 import unittest
 from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
+
+from few_cases import slow
 
 ROOT = Path(__file__).resolve().parents[3]
 README = "# A\n\n## Tutorials\n\n[B](docs/b.md)\n\n## The manual\n"
@@ -96,6 +101,7 @@ class Site(unittest.TestCase):
         (source / "docs/code/python.md").write_text("# Python\n")
         self.assertIn('docs/code/python.md has no table under "Rules"', self.build(source, 1))
 
+    @slow
     def test_a_broken_link_is_named(self):
         source = self.small_source()
         (source / "docs/b.md").write_text("# B\n\n[page](gone.md)\n")

@@ -277,6 +277,7 @@ class Verdicts(InFolder):
             with self.subTest(work):
                 self.assertRegex(self.stress(work, status=1), "The fault is in your code. In round 1.*data race")
 
+    @slow
     def test_correct_code_with_threads_passes(self):
         self.network(miners=THREE[::-1], rounds=2)
         for work in ("once", "tbb", "openmp", "pool"):
@@ -318,6 +319,7 @@ class Failures(InFolder):
         self.expect("crash", "merge", "`merge` crashed")
         self.expect("abort", "missing", "`apply` crashed.*missing shards")
 
+    @slow
     def test_a_hang_gets_a_verdict(self):
         with ThreadPoolExecutor() as pool:
             phases = ("first", "later", "overlap", "missing")

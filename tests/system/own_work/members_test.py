@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs a program that has added members to every family. Usage: members_test.py BUILD [TEST…]"""
 
+import sys
+from pathlib import Path
 import csv
 import json
 import re
@@ -10,6 +12,10 @@ import unittest
 from typing import Any
 
 from own_work_test import BUILD, PLAIN, InFolder, on_ranks
+
+sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
+
+from few_cases import slow
 
 PROGRAM = BUILD / "tests/system/own_work/own_members"
 # A member is written as FAMILY:NAME here. The program knows each built-in member also as my_NAME.
@@ -149,6 +155,7 @@ class Aliases(WithMembers):
         self.assertGreater(len(found[0]["summary.json"]["attack"]["baselines"]), 2)
         self.assertTrue(found[2]["summary.json"]["splitting"])
 
+    @slow
     def test_scale(self) -> None:
         for network in (LEARNING, SHARDS, {**RATED, "miners": SHARDS["miners"]}, ASYNCHRONOUS):
             self.compare(network, SCALE, "scale.csv", "limits.csv")
@@ -264,6 +271,7 @@ class Mistakes(WithMembers):
 
 
 class Ranks(WithMembers):
+    @slow
     def test_aliases(self) -> None:
         for network in NETWORKS:
             self.compare(network, ("run", "network.json"), "miners.csv", "rounds.csv", launcher=on_ranks(2))

@@ -17,7 +17,7 @@ from pathlib import Path
 
 sys.path.extend(str(Path(__file__).resolve().parents[2] / folder) for folder in ("system/round", "support"))
 
-from few_cases import few_or_all
+from few_cases import few_or_all, slow
 from rough_networks import RoughNetwork
 from whole_run import WholeRun
 
@@ -74,6 +74,7 @@ class HeartbeatLaws(unittest.TestCase):
         self.assertEqual([broken for broken in misses if "quiet" in broken or "patience" in broken], [])
         self.assertLessEqual(len(misses), 0.05 * count)
 
+    @slow
     def test_results_of_any_size(self) -> None:
         self.check(few_or_all(60, 400), has_large_model=False)
 

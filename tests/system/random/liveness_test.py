@@ -14,7 +14,7 @@ from pathlib import Path
 
 sys.path.extend(str(Path(__file__).resolve().parents[2] / folder) for folder in ("system/round", "support"))
 
-from few_cases import few_or_all
+from few_cases import few_or_all, slow
 from ordinary_networks import MAX_RESULTS, Network
 from whole_run import WholeRun
 
@@ -46,9 +46,11 @@ class Liveness(unittest.TestCase):
         print(f"{count - misses} of {count} networks obey all laws")
         self.assertLessEqual(misses, 0.05 * count)
 
+    @slow
     def test_results_of_any_size(self):
         self.check(few_or_all(200, 400), has_large_model=False)
 
+    @slow
     def test_large_models(self):
         self.check(few_or_all(60, 400), has_large_model=True)
 

@@ -16,7 +16,7 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
 
-from few_cases import few_or_all, some_of  # noqa: E402
+from few_cases import few_or_all, slow, some_of  # noqa: E402
 from open_mpi import ranks_named_as_dead, session_variables, with_second_rank  # noqa: E402
 
 PROGRAM, CONTROL = sys.argv[1:3]
@@ -177,6 +177,7 @@ class EqualResults(RanksTest):
 
 
 class Failures(RanksTest):
+    @slow
     def test_a_killed_run_resumes_on_another_number_of_ranks(self):
         self.kill_and_resume(1)
 

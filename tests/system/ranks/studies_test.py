@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs studies under Open MPI's mpirun. Usage: studies_test.py STAKEMINE [TEST…]"""
 
+import sys
 import os
 import shlex
 import signal
@@ -9,6 +10,10 @@ from pathlib import Path
 
 from open_mpi import ranks_named_as_dead, session_variables, with_second_rank
 from study_folders import SWEEP, StudyFolders
+
+sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
+
+from few_cases import slow
 
 MPIRUN = "mpirun --allow-run-as-root --oversubscribe --bind-to none --mca pml ob1"
 MEMORY = f"{MPIRUN} --mca btl self,vader"
@@ -62,6 +67,7 @@ class Studies(StudyFolders):
             if f"OMPI_COMM_WORLD_RANK={rank}\0".encode() in Path(f"/proc/{child}/environ").read_bytes():
                 os.kill(int(child), number)
 
+    @slow
     def test_a_sweep_resumes_after_a_signal_and_after_a_killed_rank(self):
         self.write("my-sweep.json", SWEEP | {"repetitions": 600, "new_seeds": False})
         study = "stakemine sweep my-sweep.json --quiet --threads 1 --resume --out"

@@ -22,6 +22,7 @@ import urllib.request
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "support"))
 
+from few_cases import slow  # noqa: E402
 from needs import skip_without  # noqa: E402
 from releases import RELEASES, stored_folders  # noqa: E402
 from write_folders import CUTS, PLAIN, PLANS, STUDIES  # noqa: E402
@@ -498,6 +499,16 @@ class ReleaseWithPlainRuns(ReleaseWithAllStudies):
         self.assertNotIn(NOT_REPEATED, stakemine("run", "plain-star/config.json", "--seed", "9", "--out", "9").stderr)
 
 
+def slow_repeats(tests):
+    """Marks the tests that repeat whole studies as slow. Those that open the folders always run."""
+    names = (
+        "test_no_stored_name_is_lost",
+        "test_unfinished_plans_resume_and_no_trial_is_lost",
+        "test_unfinished_studies_resume_or_say_why_they_start_again",
+    )
+    return {name: slow(getattr(tests, name)) for name in names if hasattr(tests, name)}
+
+
 for release in RELEASES:
     kinds = (
         ("plain-star", ReleaseWithPlainRuns),
@@ -508,7 +519,8 @@ for release in RELEASES:
     tests = next(tests for folder, tests in kinds if (stored_folders(release) / folder).exists())
     class_name = "Release_" + release.replace(".", "_")
     old_names = (ReleaseWithOldNames,) if (stored_folders(release) / "old-names-run").exists() else ()
-    globals()[class_name] = type(class_name, (*old_names, tests, unittest.TestCase), {"release": release})
+    members = {"release": release} | ({} if release == RELEASES[-1] else slow_repeats(tests))
+    globals()[class_name] = type(class_name, (*old_names, tests, unittest.TestCase), members)
 
 
 class Comparison(unittest.TestCase):

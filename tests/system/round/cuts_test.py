@@ -1,11 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """Partitions, absent nodes and quorums of stake, in networks whose right figures follow from arithmetic."""
 
+from pathlib import Path
 import sys
 import unittest
 from typing import Any
 
 from whole_run import WholeRun
+
+sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
+
+from few_cases import slow
 
 PROGRAM = sys.argv.pop(1)
 Config = dict[str, Any]
@@ -51,6 +56,7 @@ FAR_IS_LOST = ["counted", "counted", "lost", "lost"]
 
 
 class Partitions(unittest.TestCase):
+    @slow
     def test_transfers_break_in_every_mode_and_exchange(self) -> None:
         modes = (
             {},

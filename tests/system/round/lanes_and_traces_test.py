@@ -14,7 +14,7 @@ from typing import NamedTuple
 from stored_run import read_table
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "support"))
-from few_cases import few_or_all
+from few_cases import few_or_all, slow
 
 PROGRAM = sys.argv.pop(1)
 CONFIGS = Path(__file__).resolve().parents[3] / "configs"
@@ -139,6 +139,7 @@ class Traces(unittest.TestCase):
     def test_the_check_finds_a_crossing(self) -> None:
         self.assertEqual(crossings([Slice(0, 4), Slice(0, 2), Slice(2, 4), Slice(3, 5)]), [Slice(3, 5)])
 
+    @slow
     def test_slices_nest_in_every_shipped_network(self) -> None:
         configs = {file: json.loads(file.read_text()) for file in sorted(CONFIGS.rglob("*.json"))}
         networks = {file: config for file, config in configs.items() if "miners" in config}

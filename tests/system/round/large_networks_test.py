@@ -16,6 +16,10 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "bench"))
 from growth_bench import measure, memory_bound
 from growth_designs import design, merged
 
+sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
+
+from few_cases import slow
+
 PROGRAM = sys.argv.pop(1)
 
 
@@ -132,6 +136,7 @@ class Memory(unittest.TestCase):
                 allowed = memory_bound(PROGRAM, large) - memory_bound(PROGRAM, small)
                 self.assertLessEqual(costs[1].peak_bytes - costs[0].peak_bytes, allowed)
 
+    @slow
     def test_the_bound_covers_checkpoints_and_the_runs_for_comparison(self):
         def asynchronous(miners):
             data = {"type": "make_blobs", "n_samples": 12 * miners, "n_features": 2, "centers": 3}

@@ -19,7 +19,7 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
 
-from few_cases import few_or_all  # noqa: E402
+from few_cases import few_or_all, slow  # noqa: E402
 from keyed_random import first_bits  # noqa: E402
 
 OPTIONS = argparse.Namespace()
@@ -287,6 +287,7 @@ class Cases(unittest.TestCase):
         self.assertNotIn("whitewash", untried)
         self.assertIn("free_rider_when_trusted", untried)
 
+    @slow
     def test_a_repair_is_found_although_each_value_lets_fewer_identities_gain(self):
         rule = {"pointer": "/identity/minimum_stake", "range": {"from": 0, "to": 20, "count": 2}}
         split = {"name": "split", "group": "miners", "axes": [{"pointer": "/identities", "values": [*range(2, 33)]}]}
@@ -447,6 +448,7 @@ class Cases(unittest.TestCase):
         self.assertAlmostEqual(study["advice.json"][0]["mean_extra_work_after"], 0.75, delta=0.03)
         self.assertAlmostEqual(study["summary.json"]["repairs"][0]["extra_work_before"], 0.1, delta=0.02)
 
+    @slow
     def test_a_slash_that_is_seldom_taken_is_not_simply_the_largest(self):
         config = audited(0.2, {"work_cost": 150e6}, pairs=256)
         repairs = play(config)["summary.json"]["repairs"]

@@ -4,6 +4,8 @@
 #include "stakemine/learning/data_source.hpp"
 #include "stakemine/learning/model.hpp"
 
+#include "support/few_cases.hpp"
+
 #include <cmath>
 
 #include <fmt/core.h>
@@ -110,8 +112,8 @@ TEST(Quickstart, ReachesTheCentralisedAccuracyWithoutAttackers) {
   EXPECT_FALSE(result.summary.attack);
   const auto* task = config.task.options_as<learning::LearningTaskConfig>();
   const learning::Dataset data = task->data.make()->load({.seed = config.seed});
-  for (const std::uint64_t rounds :
-       {config.rounds, std::uint64_t{3000}})  // the same number of rounds, and until convergence
+  const auto many_rounds = test::few_or_all<std::uint64_t>(300, 3000);  // The descent has converged after 3,000.
+  for (const std::uint64_t rounds : {config.rounds, many_rounds})
     EXPECT_GE(*result.summary.test_accuracy, centralised_accuracy(data, 0.001, rounds) - 0.01);
 }
 

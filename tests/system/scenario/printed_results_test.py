@@ -22,7 +22,7 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
 
-from few_cases import few_or_all  # noqa: E402
+from few_cases import few_or_all, slow  # noqa: E402
 from needs import needs, skip_without  # noqa: E402
 from planted_networks import EARLIER_RUNS, FEW_PLANTED, FILES, FORGERS, LEARNING, PLAIN, PLANTED, texts_of  # noqa: E402
 from printed import text_of  # noqa: E402
@@ -208,6 +208,7 @@ class Results(unittest.TestCase):
         self.assertTrue(advice)
         self.assertEqual([option for option in advice if "/faults/churn" in option["set"]], [])
 
+    @slow
     def test_a_farm_with_evictions_is_advised_backups_and_is_not_in_step(self):
         self.write(FARM)
         shown = json.dumps(self.parts("scale net.json --nodes 128"))

@@ -1,10 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """Scores are those of new patients, also if a patient has several rows."""
 
+import sys
+from pathlib import Path
 import random
 import unittest
 
 from table_files import InFolder, write_csv
+
+sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
+
+from few_cases import slow
 
 COLUMNS = ["patient_id", *(f"v{i}" for i in range(8)), "outcome"]
 
@@ -20,6 +26,7 @@ def visits(seed, patients, each):
 
 
 class Groups(InFolder):
+    @slow
     def test_on_noise_the_interval_covers_chance_in_nine_of_ten_tables(self):
         tables, covered = 40, 0
         for seed in range(tables):

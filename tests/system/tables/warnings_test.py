@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A warning about an input stays with every result that depends on this input."""
 
+import sys
 import json
 import shutil
 import subprocess
@@ -8,6 +9,10 @@ import unittest
 from pathlib import Path
 
 from table_files import HEADER, PROGRAM, InFolder, patients, regions_config, write_csv
+
+sys.path.append(str(Path(__file__).resolve().parents[2] / "support"))
+
+from few_cases import slow
 
 TRACE = "task_id\thash\trealtime\t%cpu\n1\ta/1\t2ms\t390%\n2\ta/2\t3ms\t390%\n3\ta/3\t-\t-\n"
 OF_TRACE = ("dependencies of a workflow", "tasks used several cores", "rows without a time")
@@ -50,6 +55,7 @@ class Results(InFolder):
                 self.assertIn(phrase, Path("out/report.html").read_text())
             shutil.rmtree("out")
 
+    @slow
     def test_every_command_has_those_of_a_log_and_of_data(self):
         Path("trace.txt").write_text(TRACE)
         of_log = self.inspect("trace.txt")[0]
