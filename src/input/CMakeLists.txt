@@ -14,7 +14,7 @@ stakemine_module(NAME input
     table/split_time.cpp table/stated_columns.cpp table/table_format.cpp
     table/table_header.cpp table/table_layout.cpp table/table_units.cpp table/task_times.cpp
     table/trace_words.cpp table/unanswered_pings.cpp text/file_kinds.cpp text/input_file.cpp text/range.cpp
-    text/units.cpp
+    text/units.cpp table/instant_column.cpp text/request_rate.cpp
   DEPENDS core
   PRIVATE_LIBRARIES nlohmann_json::nlohmann_json fmt::fmt ZLIB::ZLIB ${STAKEMINE_UTF8PROC_LIBRARY})
 target_include_directories(stakemine_input SYSTEM PRIVATE ${STAKEMINE_UTF8PROC_INCLUDE_DIR})

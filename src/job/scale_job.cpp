@@ -233,8 +233,10 @@ ScaleJobResult ScaleJob::run(std::stop_token stop) try {
   result.report = make_scale_report(study_, session.journal().records());
   if (options_.found)
     options_.found(with_config_name(std::filesystem::path{config.file}.stem().string(), curve_text(result.report)));
-  if (has_curve && !result.report.is_in_real_time) {
-    result.report = examine_curve(study_, session.journal(), options_of_search(study_, trials), options_);
+  const bool is_service = result.report.is_service;
+  if (has_curve && (is_service || !result.report.is_in_real_time)) {
+    if (!is_service)
+      result.report = examine_curve(study_, session.journal(), options_of_search(study_, trials), options_);
     if (const std::string text =
             advice_text(result.report, short_path_of(session.directory().path()), language_of_caller(options_));
         options_.found && !text.empty())

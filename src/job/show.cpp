@@ -31,7 +31,8 @@ namespace {
 
 void write_shown_waits(std::ostream& out, const experiment::WaitTotals& waits, double whole_s) {
   ResultTable table{.heads = {"time", "share", "waited for"}, .words = {"waited for"}};
-  for (const auto& [kind, label, time_s] : labelled_waits(waits.times_s, waits.fetch_s, waits.exchange_s)) {
+  const LabelledWaits parts = labelled_waits(waits.times_s, waits.fetch_s, waits.exchange_s, waits.setup_s);
+  for (const auto& [kind, label, time_s] : parts) {
     if (time_s <= 0) continue;
     std::string words{label};
     if (const auto* link = waits.links.with_most_of(time_s); link != nullptr && kind == protocol::WaitKind::shared_link)
@@ -170,6 +171,7 @@ void show_run(const ShowOptions& options, std::ostream& out) {
   if (run.result.rounds.empty()) throw UserError(fmt::format("{}: has no round; run it again", options.run.string()));
   ShowOptions wanted = options;
   if (!options.miner_name.empty()) wanted.miner = miner_with_name(run.result.miners, options.miner_name);
+  if (!wanted.round && !wanted.miner && summary.response_time) wanted.round = summary.response_time->backlog_round;
   if (!wanted.round && !wanted.miner) {
     if (!summary.waits)
       throw UserError(fmt::format("{}: does not name its slowest round; add --round or --miner", options.run.string()));

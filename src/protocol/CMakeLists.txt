@@ -35,6 +35,7 @@ stakemine_module(NAME protocol
           books/held_results.cpp dispatch/miner_speeds.cpp books/model_holders.cpp books/node_faults.cpp books/offence_book.cpp
           books/ended_assignment.cpp checks/overlap_verification.cpp dispatch/presence.cpp checks/residual_fetch.cpp
           dispatch/shard_lengths.cpp books/spare_copies.cpp dispatch/sum_requests.cpp books/work_book.cpp
-          books/work_tally.cpp
+          books/work_tally.cpp books/service_tally.cpp dispatch/dispatcher_requests.cpp dispatch/push_window.cpp
+          dispatch/request_queue.cpp books/miner_setups.cpp transport/setup_gate.cpp
   DEPENDS core config engine network learning stake aggregation adversary consensus incentive privacy
   PRIVATE_LIBRARIES Boost::headers)

@@ -41,7 +41,8 @@ void Coordinator::send(engine::Context& context) {
   // The coordinator is busy by itself, or no miner was drawn.
   if (request.targets.empty() && request.conversation == nullptr) return wait(request.timeout.value_or(Duration{0}));
   if (request.tag == 0 && request.conversation == nullptr) request.tag = kStageTag | ++requests_;
-  if (round_.carrier != nullptr && (request.conversation != nullptr || !request.given_up.empty())) {
+  const bool has_single_messages = request.conversation != nullptr || !request.given_up.empty() || request.awaits_setups;
+  if (round_.carrier != nullptr && has_single_messages) {
     VirtualCarrier::Carried carried = round_.carrier->carry(round_.single_messages->of_request(), context);
     round_.single_messages->take(std::move(carried.traffic));
     return wait(carried.takes);

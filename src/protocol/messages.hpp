@@ -35,5 +35,7 @@ enum class MessageKind : std::uint32_t {
 /// for updates have neither bit.
 inline constexpr std::uint64_t kVoteTag = std::uint64_t{1} << 62, kRatingTag = std::uint64_t{1} << 63,
                                kStageTag = kVoteTag | kRatingTag;  ///< requests whose tag the coordinator chooses
+/// The other bits number the set-ups of a miner.
+inline constexpr std::uint64_t kSetupTag = kStageTag | std::uint64_t{1} << 61;
 
 }  // namespace stakemine::protocol

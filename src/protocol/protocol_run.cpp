@@ -12,6 +12,7 @@
 #include "protocol/transport/engine_post.hpp"
 #include "protocol/transport/request_conversation.hpp"
 
+#include <memory>
 #include <optional>
 
 namespace stakemine::protocol {
@@ -26,6 +27,11 @@ UpdateStorage storage_of(const ProtocolSetup& setup, const Workload& workload) {
   return workload.computes_in_order() && !streams_in_order ? UpdateStorage::stored : setup.storage;
 }
 
+std::unique_ptr<SetupGate> make_setup_gate(RunParts& parts) {
+  if (!parts.miner_setups) return nullptr;
+  return std::make_unique<SetupGate>(*parts.miner_setups, parts.setup.protocol.deadline());
+}
+
 }  // namespace
 
 struct ProtocolRun::State {
@@ -37,7 +43,8 @@ struct ProtocolRun::State {
         // Smallest number of miners worth another thread: 64 without training, because each has so little work then.
         miners(stages, round, workload.update_size() == 0 ? 64 : 1),
         validators(stages, round, 1),
-        single_messages(stages, round, workload) {
+        setup_gate(make_setup_gate(parts)),
+        single_messages(stages, round, workload, setup_gate.get()) {
     round.single_messages = &single_messages;
     round.path = &parts.path;
     if (setup.protocol.is_asynchronous()) asynchronous.emplace(parts, stages, round);
@@ -56,6 +63,7 @@ struct ProtocolRun::State {
   RoundPipeline stages;
   Coordinator coordinator;
   Nodes miners, validators;
+  std::unique_ptr<SetupGate> setup_gate;  // null if miners need no set-up
   RequestConversation single_messages;
   std::optional<AsynchronousCoordinator> asynchronous;
   std::optional<EnginePost> engine_post;
@@ -92,6 +100,7 @@ void ProtocolRun::serialize(Archive& archive) {
   archive(run.round, run.coordinator, run.parts.exchange, run.parts.book, run.parts.path);
   if (run.parts.reputations) archive(*run.parts.reputations);
   if (run.parts.clocks) archive(*run.parts.clocks);
+  if (run.parts.miner_setups) archive(*run.parts.miner_setups);
   for (const auto& stage : run.stages) {
     archive.section(stage->name());
     stage->serialize(archive);

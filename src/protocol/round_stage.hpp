@@ -51,6 +51,8 @@ struct Request {
   /// Without targets: the cause of the wait, where `queue` means that no miner can take work. With targets, `upload`
   /// marks an exchange among miners.
   WaitKind waits_for = WaitKind::coordinator;
+  /// Whether a target may lack its set-up. The `timeout` of such a target begins after it (transport/setup_gate.hpp).
+  bool awaits_setups = false;
 
   /// Whether the coordinator may go on without all responses.
   [[nodiscard]] bool may_end_early() const { return timeout || required > 0 || condition != nullptr || !given_up.empty(); }

@@ -5,6 +5,7 @@
 #include "stakemine/incentive/payroll.hpp"
 #include "stakemine/protocol/round_history.hpp"
 
+#include "protocol/books/service_tally.hpp"
 #include "protocol/privacy_setup.hpp"
 
 #include <cstdint>
@@ -155,6 +156,7 @@ struct RunOutcome {
   WeightTotals weights{};  ///< empty unless a model is trained asynchronously, or by drawn clients
   std::optional<double> lost_work_share{};  ///< of the assigned work; absent if all shards count as equal work
   std::uint64_t given_up_shards = 0;  ///< asynchronous: the lost shards that have reached no round's buffer
+  std::optional<ServiceTally> service{};  ///< absent unless the shards arrive over time
 };
 
 }  // namespace stakemine::protocol

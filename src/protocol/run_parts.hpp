@@ -9,6 +9,7 @@
 #include "protocol/assigner.hpp"
 #include "protocol/books/downtime.hpp"
 #include "protocol/books/ended_assignment.hpp"
+#include "protocol/books/miner_setups.hpp"
 #include "protocol/books/work_tally.hpp"
 #include "protocol/differential_privacy.hpp"
 #include "protocol/dispatch/extra_work.hpp"
@@ -58,6 +59,7 @@ struct RunParts {
   std::optional<Reputations> reputations;  ///< absent unless configured
   std::optional<DifferentialPrivacy> differential_privacy;  ///< absent unless updates are clipped
   std::optional<Leadership> leadership;                     ///< absent with one trusted coordinator
+  std::optional<MinerSetups> miner_setups;                  ///< absent without /task/setup
   CriticalPath path{*this};
   ExtraWork extra_work{*this};
 

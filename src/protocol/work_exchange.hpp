@@ -31,6 +31,7 @@ class TreeNetwork;
 namespace stakemine::protocol {
 
 class Assigner;
+class MinerSetups;
 class Presence;
 
 /// Only the coordinator's thread may use this class. The exception is current().
@@ -51,6 +52,9 @@ class WorkExchange {
   };
   /// The setup's parts must outlive this.
   explicit WorkExchange(const Setup& setup);
+
+  /// From now on, assignments wait for the set-ups of their miners. \param setups must outlive this.
+  void wait_for(const MinerSetups& setups) { miner_setups_ = &setups; }
 
   /// Why miners get work.
   enum class Reason { round, reassignment, verification };
@@ -95,6 +99,8 @@ class WorkExchange {
   void leave_out_model(RoundState& round) const;
   void compute_finished(RoundState& round, engine::Context& context) const;
   void enter_assignment(RoundState& round, std::size_t assignment, Wait wait, const engine::Responses& responses);
+  /// Lets the wait follow the miner's set-up, and returns when its deadline began.
+  [[nodiscard]] VirtualTime follow_setup(Wait& wait) const;
   [[nodiscard]] bool skips_counted_records() const;
   void log_skipped_records(const RoundState& round, const engine::Responses& responses, LaneLog& lanes) const;
   void note_leavers(const Assignments& assignments);
@@ -104,6 +110,7 @@ class WorkExchange {
 
   Setup setup_;
   const MinerParts& miners_;
+  const MinerSetups* miner_setups_ = nullptr;
   std::optional<ModelHolders> holders_;  // absent if all miners get the whole model
   std::optional<HeldResults> held_;
   std::uint64_t tag_ = 0;

@@ -36,6 +36,7 @@ stakemine_module(NAME report
     answer/best_curve.cpp answer/scale_curve.cpp
     answer/scale_decision.cpp
     answer/scale_size.cpp
+    answer/service_scale.cpp
     answer/stress.cpp
     answer/stress_comparison.cpp
     answer/sweep.cpp

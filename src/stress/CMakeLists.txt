@@ -8,7 +8,7 @@ stakemine_module(NAME stress
           checked_history.cpp own/race_check.cpp own/tolerance.cpp
           checker/chunks.cpp checker/cuts.cpp checker/leaders.cpp checker/links.cpp checker/message_time.cpp checker/shard_costs.cpp
           checker/chunk_limits.cpp checker/heartbeats.cpp checker/sums.cpp checker/turns.cpp
-          checker/retries.cpp checker/returns.cpp checker/silence.cpp checker/tree_waits.cpp
+          checker/requests.cpp checker/setups.cpp checker/retries.cpp checker/returns.cpp checker/silence.cpp checker/tree_waits.cpp
           delivery_check.cpp early_ends.cpp node_watch.cpp
   SETUP_SOURCES
           config.cpp explore.cpp random_faults.cpp result_checks.cpp run_network.cpp verdicts.cpp

@@ -10,6 +10,7 @@
 #include "experiment/run/population.hpp"
 #include "study/scale/changes/change.hpp"
 #include "study/scale/changes/graph_changes.hpp"
+#include "tasks/setup_of_task.hpp"
 
 #include <algorithm>
 #include <array>
@@ -116,6 +117,8 @@ constexpr std::array kLimits{
     LimitRow{Limit::regions, "the regions' links", has_links_of<Limit::regions>},
     LimitRow{Limit::messages, "the coordinator's time per message",
              [](const ExperimentConfig& config) { return config.protocol.message_time_s > 0; }},
+    LimitRow{Limit::setup, "the miners' set-up",
+             [](const ExperimentConfig& config) { return tasks::setup_of(config.task) != nullptr; }},
 };
 
 const LimitRow& row_of(Limit limit) {
@@ -140,6 +143,7 @@ std::vector<Limit> limits_of(const ExperimentConfig& config) {
 std::vector<config::Override> changes_without(Limit limit, const ExperimentConfig& config) {
   if (limit == Limit::links || limit == Limit::graph || limit == Limit::regions)
     return overrides_of(links_of_limit(limit, config));
+  if (limit == Limit::setup) return {config::Override::parse("/task/setup=null")};
   std::vector<config::Override> changes;
   if (limit != Limit::speed) {
     changes = overrides_of(of_limit(reliefs_of(config), name_of(limit)));

@@ -19,6 +19,7 @@ struct AmountDraws {
   std::uint64_t stream = 0;  // of the purpose "dataset"
   double (*finish)(double drawn) = nullptr;
   double factor = 1;
+  std::span<const std::uint32_t> rows{};
 };
 
 protocol::ShardAmounts draw_amounts(const config::Quantity& quantity, const AmountDraws& draws,
@@ -27,13 +28,15 @@ protocol::ShardAmounts draw_amounts(const config::Quantity& quantity, const Amou
   if (quantity.is_constant()) return {draws.shards, draws.factor * quantity.constant()};
   STAKEMINE_ASSERT(draws.shards <= kMostUnequalShards, "the number of unequal shards was checked");
   const auto distribution = quantity.make();
+  const bool follows_rows = !draws.rows.empty() && distribution->length();
   std::vector<double> amounts(draws.shards);
   run_blocks(runner, (draws.shards - 1) / kShardsPerBlock + 1, [&](std::size_t block) {
     interruption_point();
     const std::uint64_t end = std::min(draws.shards, (block + 1) * kShardsPerBlock);
     for (std::uint64_t shard = block * kShardsPerBlock; shard < end; ++shard) {
       KeyedRandom random{draws.seed, Purpose::dataset, shard, draws.stream};
-      amounts[shard] = draws.finish(draws.factor * distribution->sample(shard, random));
+      const std::uint64_t index = follows_rows ? draws.rows[shard] : shard;
+      amounts[shard] = draws.finish(draws.factor * distribution->sample(index, random));
     }
   });
   return protocol::ShardAmounts{std::move(amounts)};
@@ -47,10 +50,13 @@ protocol::ShardLengths draw_lengths(const LengthRules& rules, std::uint64_t shar
                          .seed = seed,
                          .stream = 1,
                          .finish = [](double flop) { return std::min(flop, kMostShardWork_flop); },
-                         .factor = rules.flop_per_work};
-  const AmountDraws size{.shards = shards, .seed = seed, .stream = 2, .finish = [](double bytes) {
-                           return std::round(std::min(bytes, kMostShardSize_bytes));
-                         }};
+                         .factor = rules.flop_per_work,
+                         .rows = rules.rows};
+  const AmountDraws size{.shards = shards,
+                         .seed = seed,
+                         .stream = 2,
+                         .finish = [](double bytes) { return std::round(std::min(bytes, kMostShardSize_bytes)); },
+                         .rows = rules.rows};
   return {draw_amounts(rules.work, work, runner), draw_amounts(rules.size_bytes, size, runner)};
 }
 

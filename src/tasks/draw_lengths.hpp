@@ -9,6 +9,7 @@
 #include "protocol/dispatch/shard_lengths.hpp"
 
 #include <cstdint>
+#include <span>
 
 namespace stakemine::tasks {
 
@@ -19,7 +20,8 @@ inline constexpr double kMostShardWork_flop = 1e30, kMostShardSize_bytes = 1e15;
 struct LengthRules {
   config::Quantity work;
   config::Quantity size_bytes;
-  double flop_per_work = 1;  ///< the reference speed if the work is a time
+  double flop_per_work = 1;               ///< the reference speed if the work is a time
+  std::span<const std::uint32_t> rows{};  ///< of each shard in a list of lengths; empty: as the list has them
 };
 
 /// \param shards ≥ 1. With a distribution, at most kMostUnequalShards, and no more than a list has values.

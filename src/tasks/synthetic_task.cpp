@@ -4,9 +4,12 @@
 #include "stakemine/stake/apportionment.hpp"
 #include "stakemine/tasks/task.hpp"
 
+#include "tasks/arrival_times.hpp"
+#include "tasks/arrivals_field.hpp"
 #include "tasks/draw_lengths.hpp"
 #include "tasks/number_or_distribution.hpp"
 #include "tasks/reference_speed_field.hpp"
+#include "tasks/setup_of_task.hpp"
 #include "tasks/synthetic_workload.hpp"
 
 #include <algorithm>
@@ -21,6 +24,7 @@ using SyntheticOptions = SyntheticTask::Options;
 using LengthField = NumberOrDistribution<SyntheticOptions>;
 
 constexpr std::uint64_t kDefaultShardsPerMiner = 4;
+constexpr std::uint64_t kDefaultRequests = 100'000;  // A service needs many to settle, and to show its tail.
 constexpr LengthField::Members kWorkMembers{&SyntheticOptions::shard_work_flop, &SyntheticOptions::work_distribution,
                                             [](const SyntheticOptions& options) { return !options.shard_time_s; }};
 constexpr LengthField::Members kSizeMembers{&SyntheticOptions::shard_size_bytes, &SyntheticOptions::size_distribution};
@@ -30,13 +34,14 @@ struct DrawnField {
   std::optional<std::uint64_t> listed;  // the number of values of a list or a column
 };
 
-// The fields that have a distribution.
+// The fields that give each shard a value of its own.
 std::vector<DrawnField> drawn_fields(const SyntheticOptions& options) {
   const LengthRules rules = length_rules_of(options);
   std::vector<DrawnField> fields;
   if (!rules.work.is_constant())
     fields.push_back({options.shard_time_s ? "shard_time" : "shard_work", rules.work.length()});
   if (!rules.size_bytes.is_constant()) fields.push_back({"shard_size", rules.size_bytes.length()});
+  if (options.arrivals) fields.push_back({"arrivals", listed_requests(*options.arrivals)});
   return fields;
 }
 
@@ -49,7 +54,11 @@ std::string too_many_unequal_shards(std::uint64_t shards) {
 
 void check_drawn_fields(const SyntheticOptions& options, const config::ReportError& report_error) {
   constexpr std::string_view kDrawInstead = R"(to draw any number of shards from a file, use the type "empirical")";
-  const std::vector<DrawnField> fields = drawn_fields(options);
+  std::vector<DrawnField> fields = drawn_fields(options);
+  std::ranges::stable_partition(fields, [](const DrawnField& field) { return field.listed.has_value(); });
+  const bool has_log = options.arrivals && options.arrivals->log != nullptr;
+  if (options.arrivals && options.shards > kMostUnequalShards)
+    return report_error("shards", fmt::format("is above the limit for requests; expected at most {}", kMostUnequalShards));
   if (!fields.empty() && options.shards > kMostUnequalShards)
     return report_error("shards", too_many_unequal_shards(*options.shards));
   for (const auto& [key, listed] : fields) {
@@ -63,7 +72,7 @@ void check_drawn_fields(const SyntheticOptions& options, const config::ReportErr
     if (options.shards > listed)
       return report_error(key, fmt::format(R"(lists {} values for {} shards; remove "shards", or {})", *listed,
                                            *options.shards, kDrawInstead));
-    if (!options.shards && first.listed && first.listed != listed)
+    if ((!options.shards || has_log) && first.listed != listed)
       return report_error(key, fmt::format("lists {} values, but {} lists {}; expected one for each shard in both",
                                            *listed, first.key, *first.listed));
   }
@@ -84,7 +93,7 @@ std::string synthetic_summary(const SyntheticOptions& options, const protocol::S
   const auto rounded = [&](double flop) { return text(std::strtod(fmt::format("{:.3g}", flop).c_str(), nullptr)); };
   std::uint64_t listed = 0;
   for (const DrawnField& field : drawn_fields(options)) listed = std::max(listed, field.listed.value_or(0));
-  return fmt::format("synthetic: {} shards a round{}, {}", work.shards(),
+  return fmt::format("synthetic: {} {} a round{}, {}", work.shards(), options.arrivals ? "requests" : "shards",
                      listed > work.shards() ? fmt::format(" (the first of {} listed)", listed) : "",
                      work.are_equal() ? text(work.mean()) + " each" : rounded(work.mean()) + " on average");
 }
@@ -99,7 +108,7 @@ const config::ObjectDescription& SyntheticTask::Options::description() {
           "Simulates only coordination: shards have a given amount of work and size, and nothing is learned.")
           .field("shards", &Options::shards,
                  "Total number of shards per round (strong scaling). Default with a list or a column of lengths: "
-                 "its number of values. Unequal shards: at most 1e9.",
+                 "its number of values. Default with other arrivals: 100000. Unequal shards and requests: at most 1e9.",
                  {.range = config::between(1, static_cast<double>(stake::Apportionment::kMaxSeats)),
                   .relief = config::one_per_miner("too few shards")})
           .field("shards_per_miner", &Options::shards_per_miner,
@@ -122,20 +131,25 @@ const config::ObjectDescription& SyntheticTask::Options::description() {
                  "/protocol/dispatch/chunk to 1. Also set /protocol/dispatch/steal to false, if the work shall still "
                  "be divided by stake.",
                  {.dimension = Dimension::size, .range = config::between(0, 1e15)})
+          .field(ArrivalsField{})
+          .field("setup", &Options::setup, kSetupText)
           .check(check_synthetic);
   return described;
 }
 
 LengthRules length_rules_of(const SyntheticTask::Options& options) {
-  return {.work = options.shard_time_s ? *options.shard_time_s : kWorkMembers.of(options),
-          .size_bytes = kSizeMembers.of(options),
-          .flop_per_work = options.shard_time_s ? options.reference_speed_flops : 1};
+  LengthRules rules{.work = options.shard_time_s ? *options.shard_time_s : kWorkMembers.of(options),
+                    .size_bytes = kSizeMembers.of(options),
+                    .flop_per_work = options.shard_time_s ? options.reference_speed_flops : 1};
+  if (options.arrivals && options.arrivals->log != nullptr) rules.rows = options.arrivals->log->rows;
+  return rules;
 }
 
 std::uint64_t shards_of(const SyntheticTask::Options& options, std::uint64_t miners) {
   if (options.shards) return *options.shards;
   for (const DrawnField& field : drawn_fields(options))
     if (field.listed) return *field.listed;
+  if (options.arrivals && !options.shards_per_miner) return kDefaultRequests;
   return options.shards_per_miner.value_or(kDefaultShardsPerMiner) * miners;
 }
 
@@ -162,7 +176,9 @@ std::unique_ptr<protocol::Workload> SyntheticTask::build(const TaskRequest& requ
   summary_ = synthetic_summary(options_, lengths->work_flop);
   const SyntheticShape shape{shards, lengths->work_flop.mean(), lengths->size_bytes.mean(), options_.result_size_bytes};
   if (lengths->are_equal()) lengths = nullptr;
-  return std::make_unique<SyntheticWorkload>(shape, std::move(lengths));
+  std::optional<ArrivalTimes> arrivals;
+  if (options_.arrivals) arrivals = {.arrivals = *options_.arrivals, .requests = shards, .seed = request.seed};
+  return std::make_unique<SyntheticWorkload>(shape, std::move(lengths), std::move(arrivals), options_.setup);
 }
 
 }  // namespace stakemine::tasks

@@ -5,7 +5,10 @@
 
 #include "stakemine/protocol/workload.hpp"
 
+#include "tasks/arrival_times.hpp"
+
 #include <memory>
+#include <optional>
 #include <utility>
 
 namespace stakemine::tasks {
@@ -22,8 +25,10 @@ class SyntheticWorkload final : public protocol::Workload {
  public:
   explicit SyntheticWorkload(const SyntheticShape& shape) : shape_(shape) {}
   /// \param lengths replace the work and the size of the shape, unless they are null.
-  SyntheticWorkload(const SyntheticShape& shape, std::shared_ptr<const protocol::ShardLengths> lengths)
-      : shape_(shape), lengths_(std::move(lengths)) {}
+  SyntheticWorkload(const SyntheticShape& shape, std::shared_ptr<const protocol::ShardLengths> lengths,
+                    std::optional<ArrivalTimes> arrivals = std::nullopt,
+                    std::optional<protocol::MinerSetup> setup = std::nullopt)
+      : shape_(shape), lengths_(std::move(lengths)), arrivals_(std::move(arrivals)), setup_(setup) {}
 
   [[nodiscard]] std::uint64_t shards() const override { return shape_.shards; }
   [[nodiscard]] std::uint64_t assignment_bytes(protocol::ShardRange shards) const override;
@@ -38,10 +43,17 @@ class SyntheticWorkload final : public protocol::Workload {
   [[nodiscard]] protocol::Evaluation evaluate(const BlockRunner&) const override { return {}; }
   [[nodiscard]] std::span<const double> parameters() const override { return {}; }
   void serialize(Archive&) override {}
+  [[nodiscard]] std::optional<protocol::MinerSetup> miner_setup() const override { return setup_; }
+  [[nodiscard]] bool has_arrivals() const override { return arrivals_.has_value(); }
+  [[nodiscard]] std::vector<VirtualTime> arrivals(Round round, VirtualTime begin) const override {
+    return arrivals_->of_round(round, begin);
+  }
 
  private:
   SyntheticShape shape_;
   std::shared_ptr<const protocol::ShardLengths> lengths_;
+  std::optional<ArrivalTimes> arrivals_;
+  std::optional<protocol::MinerSetup> setup_;
 };
 
 }  // namespace stakemine::tasks

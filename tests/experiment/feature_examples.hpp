@@ -23,7 +23,11 @@ inline bool needs_python(std::string_view feature) {
          feature == "a custom workload" || feature == "an attack on updates or rows" ||
          feature == "verification that compares miners" || feature == "a weighting of updates" ||
          // This task takes none of the other examples. tests/system/round/large_models_test.py tries it.
-         feature == R"(the task "row_times_stake")";
+         feature == R"(the task "row_times_stake")" ||
+         // Neither do a service and a set-up. tests/system/service tries their conflicts.
+         feature == "arrivals" || feature == "setup" || feature == R"(the queue "guided")" ||
+         feature == "a chunk of several shards" || feature == "a chunk for all cores of a miner" ||
+         feature == "a policy for chunks";
 }
 
 /// The words of the refusals that two examples can cause without a conflict.

@@ -80,6 +80,12 @@ class OwnWork(unittest.TestCase):
             self.assertEqual((run.state, work.state), (list(range(300)), []))
             self.assertEqual(list(run.miners["shards"]), [210, 60, 30])
 
+    def test_a_setup_delays_only_the_first_round(self) -> None:
+        plain = sm.run(network({"type": Listing()}))
+        run = sm.run(network({"type": Listing(), "setup": {"time": 30}}))
+        self.assertEqual(run.state, plain.state)
+        self.assertEqual(list((run.rounds["duration_s"] - plain.rounds["duration_s"]).round()), [30, 0, 0])
+
     def test_apply_learns_the_missing_shards(self) -> None:
         work = listing_with(
             compute=lambda _, shards: list(shards),

@@ -75,6 +75,8 @@ enum class Purpose : std::uint64_t {
   switching_order = 97,  ///< in which members of a game take another strategy
   typical_value = 98,  ///< of a distribution, for the reliefs of `scale`
   rating_ties = 99,
+  arrivals = 100,
+  routing = 101,  ///< of requests to miners
 };
 
 /// One stream of draws. Copyable; not thread-safe (create one for each use, which costs nothing). About 3 ns per draw.

@@ -25,7 +25,8 @@ enum class Outcome : std::uint8_t {
   cut_short = 2,    ///< the run was interrupted, or no further round was possible
   not_learned = 3,  ///< the model is not clearly better than a guess; without test rows, the loss did not fall
   learned = 4,
-  completed = 5,  ///< the task has no model, and the rounds were finished
+  completed = 5,   ///< the task has no model, and the rounds were finished
+  overloaded = 6,  ///< as `completed`, but a part of a service gets more work than it can do
 };
 
 /// The measure by which runs of a task are compared. Journals store these numbers too.
@@ -39,7 +40,8 @@ enum class Measure : std::uint8_t {
 
 struct Judgement {
   Outcome outcome = Outcome::completed;
-  /// For `no_updates` and `cut_short`, the reason that the stages recorded, such as "no update arrived"; else empty.
+  /// For `no_updates` and `cut_short`, the reason that the stages recorded, such as "no update arrived". For
+  /// `overloaded`, who is overloaded, and by what factor. Else empty.
   std::string cause;
   Measure measure = Measure::time;
   std::optional<double> value;                   ///< of the measure; absent if it is unknown or not finite

@@ -48,6 +48,7 @@ struct SlowestRound {
   std::optional<double> others_s{};    ///< the mean duration of the other rounds; absent if there are none
   std::optional<WaitCause> cause{};    ///< that exceeds its mean in the other rounds most; absent if none does
   double fetch_s = 0, exchange_s = 0;  ///< parts of `upload_s`, as in protocol::RoundWaits
+  double setup_s = 0;                  ///< a part of `download_s`
 };
 
 /// The shares of a run's time that are lost because some miners compute longer than others.
@@ -66,6 +67,7 @@ struct WaitReport {
   SlowestRound slowest{};
   double retry_s = 0;  ///< the part of `compute_s` that was spent on shards whose earlier attempt had failed
   double fetch_s = 0, exchange_s = 0;  ///< parts of `upload_s`, as in protocol::RoundWaits
+  double setup_s = 0;                  ///< a part of `download_s`
 };
 
 }  // namespace stakemine::experiment

@@ -57,6 +57,7 @@ enum class WorkPurpose : std::uint8_t {
   work,   ///< a first attempt
   retry,  ///< an earlier attempt has failed
   check,  ///< a copy for verification; in asynchronous mode, only if the author of the update has had to stop for it
+  setup,  ///< not an assignment, but the set-up that it waits for
 };
 
 /// The part of a critical path that has one kind, one miner and one reason.
@@ -87,11 +88,13 @@ struct RoundWaits {
   double retry_s = 0;                  ///< the part of `compute_s` for shards whose earlier attempt had failed
   double fetch_s = 0;                  ///< the part of `upload_s` in which miners download updates from a store
   double exchange_s = 0;               ///< the part of `upload_s` in which miners exchange updates directly
+  double setup_s = 0;                  ///< the part of `download_s` for the set-ups of miners
 
   [[nodiscard]] WaitPart& operator[](WaitKind kind) { return parts[static_cast<std::size_t>(kind)]; }
   [[nodiscard]] const WaitPart& operator[](WaitKind kind) const { return parts[static_cast<std::size_t>(kind)]; }
   void serialize(Archive& archive) {
     archive(miner, shards, work_flop, link, missing, absent_s, deepest_queue, straggler, cut, retry_s, fetch_s, exchange_s);
+    archive(setup_s);
     for (WaitPart& part : parts) archive(part);
   }
 };

@@ -9,7 +9,9 @@
 #include "stakemine/core/matrix.hpp"
 #include "stakemine/core/random.hpp"
 #include "stakemine/core/ranks.hpp"
+#include "stakemine/core/time.hpp"
 #include "stakemine/learning/training.hpp"
+#include "stakemine/protocol/miner_setup.hpp"
 #include "stakemine/protocol/shard_range.hpp"
 
 #include <cstddef>
@@ -168,6 +170,12 @@ class Workload {
   /// The share of the work of all shards that lies in these. Absent if all shards count as equal work. By default, it
   /// follows from lengths().
   [[nodiscard]] virtual std::optional<double> share_of_work(ShardRange shards) const;
+  /// What each miner needs before its first shard; absent if nothing.
+  [[nodiscard]] virtual std::optional<MinerSetup> miner_setup() const { return std::nullopt; }
+  /// Whether the shards are the requests of a service, which arrive over time.
+  [[nodiscard]] virtual bool has_arrivals() const { return false; }
+  /// If they are: [shards] when each arrives in a round that begins at `begin`, in ascending order.
+  [[nodiscard]] virtual std::vector<VirtualTime> arrivals(Round, VirtualTime /*begin*/) const { return {}; }
 };
 
 }  // namespace stakemine::protocol

@@ -47,6 +47,7 @@ struct ScaleReport {
   /// [sizes] or empty: how the nodes are spread over regions or places, such as "8 in europe, 4 in asia".
   std::vector<std::string> places{};
   std::vector<std::string> metrics{};  ///< the measures of `network` that the user has asked for
+  bool is_service = false;  ///< its requests arrive over time; `search` then has only the decided size
 };
 
 [[nodiscard]] ScaleReport make_scale_report(const study::ScaleStudy& study, std::vector<study::TrialRecord> records);

@@ -21,6 +21,7 @@ enum class Limit {
   graph,     ///< bandwidth of the links between the nodes of a graph
   regions,   ///< bandwidth between regions, and at their borders
   messages,  ///< the time that the coordinator and aggregators need for each message
+  setup,     ///< of the miners; it belongs to the job, so no advice changes it
 };
 
 /// A name for tables, such as "unequal stake".

@@ -18,6 +18,7 @@
 #include "stakemine/privacy/config.hpp"
 #include "stakemine/protocol/population.hpp"
 #include "stakemine/protocol/workload.hpp"
+#include "stakemine/tasks/arrivals.hpp"
 
 #include <cstdint>
 #include <memory>
@@ -192,6 +193,8 @@ class SyntheticTask final : public Task {
     config::Choice<config::Distribution> work_distribution{}, size_distribution{};
     std::optional<config::Quantity> shard_time_s{};  ///< on a core of the reference speed; replaces the work
     double reference_speed_flops = 1e9;
+    std::optional<Arrivals> arrivals{};  ///< absent: all shards are there when a round begins
+    std::optional<protocol::MinerSetup> setup{};
     static const config::ObjectDescription& description();
   };
   explicit SyntheticTask(const Options& options) : options_(options) {}

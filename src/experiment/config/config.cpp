@@ -84,6 +84,7 @@ void complete(ExperimentConfig& config, config::Reader& reader) {
     group.stake = 1;
     group.stake_is_assumed = true;
   }
+  assume_routing(config);
   divide_rows(config, reader);
   std::size_t delegators = 0;
   for (incentive::DelegationConfig& delegation : config.incentives.delegation)

@@ -6,6 +6,7 @@
 #include "experiment/config/usable_cores.hpp"
 #include "input/opening_old_study.hpp"
 #include "protocol/dispatch/queue_properties.hpp"
+#include "tasks/arrival_times.hpp"
 
 #include <algorithm>
 #include <string>
@@ -25,6 +26,12 @@ std::string name_of_robust_rule(const ExperimentConfig& config) {
 }
 
 }  // namespace
+
+void assume_routing(ExperimentConfig& config) {
+  std::optional<protocol::DispatchConfig>& rules = config.protocol.dispatch;
+  if (rules == protocol::DispatchConfig::routing_by_stake()) rules.reset();
+  if (!rules && tasks::arrivals_of(config.task) != nullptr) rules = protocol::DispatchConfig::routing_by_stake();
+}
 
 bool fetches_per_core(const ExperimentConfig& config) {
   const std::optional<protocol::DispatchConfig>& rules = config.protocol.dispatch;

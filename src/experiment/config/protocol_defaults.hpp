@@ -9,6 +9,9 @@
 
 namespace stakemine::experiment {
 
+/// Gives a service without `dispatch` its routing by stake, and takes that from a config that is no service any more.
+void assume_routing(ExperimentConfig& config);
+
 /// The value of /protocol/dispatch/per_core; false without `dispatch`.
 [[nodiscard]] bool fetches_per_core(const ExperimentConfig& config);
 /// The value that /protocol/dispatch/per_core has with this queue if it is absent.

@@ -238,7 +238,7 @@ void add_wait_figures(FigureTable& table) {
           {"queue_s", "wait in queues", seconds, lower, plain, flatters_run,
            "For the coordinator, a thread, or any miner to be present."},
           {"download_s", "wait for downloads", seconds, lower, plain, flatters_run,
-           "What the assignments' transfers take alone."},
+           "What the assignments' transfers take alone. It includes `setup_s`, which reports show separately."},
           {"compute_s", "wait for computing", seconds, lower, plain, flatters_run, "Without pauses."},
           {"paused_s", "wait for pauses", seconds, lower, plain, flatters_run, "Of miners, aggregators or the leader."},
           {"upload_s", "wait for uploads", seconds, lower, plain, flatters_run,
@@ -256,10 +256,12 @@ void add_wait_figures(FigureTable& table) {
            "The part of `upload_s` in which the miners of `all_gather` download updates from the store."},
           {"exchange_s", "wait for the exchange", seconds, lower, plain, flatters_run,
            "The part of `upload_s` in which miners exchange updates directly, as in a ring."},
+          {"setup_s", "wait for set-ups", seconds, lower, plain, flatters_run,
+           "The part of `download_s` for /task/setup. Only a run that has waited for one has this column."},
       });
   const FigureTable::Likeness of_run{.from = "waits.csv/", .whose = "", .remark = "over all rounds"};
   for (const std::string_view name : protocol::kWaitColumns) table.repeat("waits/", of_run, {name});
-  table.repeat("waits/", of_run, {"deepest_queue", "fetch_s", "exchange_s"});
+  table.repeat("waits/", of_run, {"deepest_queue", "fetch_s", "exchange_s", "setup_s"});
   table.add("waits/", {
                           {"retry_s", "wait for retries", seconds, lower, plain, flatters_run,
                            "The part of `compute_s` for shards that had failed."},
@@ -296,7 +298,7 @@ void add_wait_figures(FigureTable& table) {
       .from = "waits.csv/", .whose = "in the slowest round", .remark = "in that round", .is_of_round = true};
   table.repeat("waits/slowest/", of_slowest, {"miner"});
   for (const std::string_view name : protocol::kWaitColumns) table.repeat("waits/slowest/", of_slowest, {name});
-  table.repeat("waits/slowest/", of_slowest, {"fetch_s", "exchange_s"});
+  table.repeat("waits/slowest/", of_slowest, {"fetch_s", "exchange_s", "setup_s"});
   table.repeat("waits/slowest/cause/",
                {.from = "waits/causes/*/",
                 .whose = "in the slowest round",

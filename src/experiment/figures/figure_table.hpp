@@ -48,6 +48,7 @@ class FigureTable {
 };
 
 void add_summary_figures(FigureTable& table);
+void add_service_figures(FigureTable& table);
 void add_money_figures(FigureTable& table);
 /// Requires the figures of the summary, some of which it repeats.
 void add_column_figures(FigureTable& table);

@@ -486,6 +486,7 @@ void add_summary_figures(FigureTable& table) {
   add_attack_figures(table);
   add_privacy_figures(table);
   add_network_figures(table);
+  add_service_figures(table);
 }
 
 }  // namespace stakemine::experiment

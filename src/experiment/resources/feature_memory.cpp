@@ -15,10 +15,13 @@
 #include "network/regions.hpp"
 #include "protocol/dispatch/chunk_queues.hpp"
 #include "protocol/dispatch/extra_work.hpp"
+#include "protocol/dispatch/push_window.hpp"
 #include "protocol/dispatch/queue_properties.hpp"
 #include "stake/capped_stakes.hpp"
 #include "stake/weighting/capped_share.hpp"
+#include "tasks/arrival_times.hpp"
 #include "tasks/draw_lengths.hpp"
+#include "tasks/setup_of_task.hpp"
 #include "tasks/timing_task.hpp"
 
 #include <algorithm>
@@ -90,7 +93,10 @@ double most_open_chunks(const ExperimentConfig& config, std::uint64_t shards) {
     workers +=
         static_cast<double>(protocol::workers_of(rules, static_cast<double>(usable_cores(config, group)), shards)) *
         static_cast<double>(group.nodes());
-  return workers * (1 + rules.prefetch);
+  const bool pushes = tasks::arrivals_of(config.task) != nullptr && !rules.steal && rules.prefetch == 0;
+  if (!pushes) return workers * (1 + rules.prefetch);
+  const double of_largest_windows = std::min(protocol::kMaxSlotsOfWindows, workers * (1 + protocol::kMaxPushedAhead));
+  return std::max(workers * (1 + protocol::kMinPushedAhead), of_largest_windows);
 }
 
 // An open chunk has its messages. Each chunk has entries in the plan, the books and the history, and an update that
@@ -99,7 +105,11 @@ double chunk_bytes(const ExperimentConfig& config, std::uint64_t shards, double 
   constexpr double kOpenChunkBytes = 1500;
   const protocol::ProtocolConfig rules = protocol_with_defaults(config);
   const auto chunks = static_cast<double>(protocol::most_chunks(rules, shards, config.miner_count()));
-  return kOpenChunkBytes * most_open_chunks(config, shards) + copies * chunks * (kChunkBytes + 2 * update_bytes);
+  // Of a request, a run keeps no trip for the critical path.
+  constexpr double kRequestBytes = 130;
+  const bool are_plain_requests = tasks::arrivals_of(config.task) != nullptr && !config.protocol.verification;
+  const double bytes_of_each = (are_plain_requests ? kRequestBytes : kChunkBytes) + 2 * update_bytes;
+  return kOpenChunkBytes * most_open_chunks(config, shards) + copies * chunks * bytes_of_each;
 }
 
 std::string in_gigabytes(double bytes) {
@@ -138,6 +148,7 @@ double feature_bytes_per_miner(const ExperimentConfig& config) {
   if (protocol.is_asynchronous()) bytes += 1200;
   if (protocol.dispatch) bytes += kDispatchedMinerBytes;
   if (protocol.accumulate) bytes += 1200;
+  if (tasks::setup_of(config.task) != nullptr) bytes += 1500;
   if (config.faults.any()) bytes += 400;
   if (config.exchange.has_own_clocks() || config.exchange.is_direct() || config.exchange.is_tree()) bytes += 400;
   if (config.privacy || config.exchange.compressor().has_residual()) bytes += 300;

@@ -68,6 +68,7 @@ struct NetworkRun : protocol::RunOutcome {
   double imbalance_of_aggregators = 1;
   std::optional<std::uint64_t> messages_of_aggregators;
   std::optional<LengthReport> lengths;         ///< as in the summary
+  std::optional<ServiceReport> response_time;  ///< as in the summary
   std::vector<double> slashed{};               ///< as from Payroll::slashed()
   std::vector<double> absent_s{};              ///< [groups] with prices: the sum of the times for which miners had left
   std::vector<std::uint64_t> bytes_to_nodes, bytes_from_nodes;  ///< as Network::bytes_of_nodes() counts them

@@ -121,7 +121,7 @@ RunResult result_of_network(const Network& network, const SimulateOptions& optio
   }
   if (options.spool != nullptr) result.all_rounds = rounds_of(*options.spool, run.faults_by_request);
   result.timeline = times.take(result.summary);
-  result.summary.waits = report_waits(times, network, run, result);
+  if (!run.service) result.summary.waits = report_waits(times, network, run, result);
   warn_of_shared_links(network, run, result);
   warn_of_large_results(network, run, result.summary);
   warn_of_irreplaceable_miners(times.waits(), network, run, result);

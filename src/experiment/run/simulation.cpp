@@ -12,6 +12,7 @@
 #include "experiment/run/tree_run.hpp"
 #include "experiment/summary/long_shards.hpp"
 #include "experiment/summary/places.hpp"
+#include "experiment/summary/service.hpp"
 #include "experiment/summary/shared_links.hpp"
 
 #include <utility>
@@ -218,6 +219,7 @@ NetworkRun Simulation::outcome() {
   collect_pay();
   collect_work();
   run_.warnings = find_warnings(network_, run_, *parts_.workload);
+  report_service(network_, *parts_.workload, run_);
   finish_own_work(*parts_.workload, run_);
   return std::move(run_);
 }

@@ -8,6 +8,7 @@
 #include "experiment/summary/warning_kinds.hpp"
 #include "network/star.hpp"
 #include "protocol/live/recording.hpp"
+#include "tasks/setup_of_task.hpp"
 
 #include <algorithm>
 #include <bit>
@@ -25,7 +26,7 @@ bool timing_decides(const ExperimentConfig& config) {
   }
   const stake::AllocationConfig allocation = config.allocation_or_default();
   return config.faults.any() || rules.dispatch || rules.accumulate || rules.is_asynchronous() ||
-         rules.may_end_early() || rules.replication.copies > 1 ||
+         rules.may_end_early() || rules.replication.copies > 1 || tasks::setup_of(config.task) != nullptr ||
          allocation.speed_source() == stake::SpeedSource::measured || allocation.has_policy();
 }
 

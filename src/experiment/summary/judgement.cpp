@@ -4,6 +4,8 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/experiment/result.hpp"
 
+#include "experiment/summary/service.hpp"
+
 #include <algorithm>
 #include <cmath>
 
@@ -185,6 +187,9 @@ Judgement judge(const Summary& summary) {
   } else if (judgement.outcome != Outcome::diverged && (lacks_rounds || !summary.failure.empty())) {
     judgement.outcome = Outcome::cut_short;
     judgement.cause = summary.failure.empty() ? "it was interrupted" : summary.failure;
+  } else if (summary.response_time && summary.response_time->load.is_overload()) {
+    judgement.outcome = Outcome::overloaded;
+    judgement.cause = overload_words(summary.response_time->load);
   }
   return judgement;
 }
@@ -230,6 +235,8 @@ std::string_view name_of(Outcome outcome) {
       return "learned";
     case Outcome::completed:
       return "completed";
+    case Outcome::overloaded:
+      return "overloaded";
   }
   STAKEMINE_ASSERT(false, "all values of Outcome are handled");
 }

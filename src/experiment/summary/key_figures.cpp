@@ -40,6 +40,15 @@ std::vector<KeyFigure> key_figures_of(const Summary& summary) {
   const Judgement judgement = judge(summary);
   if (judgement.measure != Measure::time)
     add(path_of(judgement.measure), judgement.value.value_or(std::numeric_limits<double>::quiet_NaN()));
+  if (const auto& service = summary.response_time) {
+    const auto time_s = [](const ServiceReport::Time& time) {
+      return time.value_or(std::nullopt).value_or(std::numeric_limits<double>::quiet_NaN());
+    };
+    add(kMedianResponsePath, time_s(service->p50_s));
+    add(kP95ResponsePath, time_s(service->p95_s));
+    add(kP99ResponsePath, time_s(service->p99_s));
+    add(kUtilisationPath, service->utilisation);
+  }
   add("round_s", round_s(summary));
   if (summary.lengths || (summary.own_work && summary.own_work->has_costs))
     add("lost_work_share", summary.lost_work_share);

@@ -4,6 +4,8 @@
 
 #include "stakemine/experiment/result.hpp"
 
+#include "experiment/summary/service_paths.hpp"
+
 #include <array>
 #include <vector>
 
@@ -18,6 +20,10 @@ inline constexpr std::array kKeyPaths{"test_accuracy",
                                       "scores/auc",
                                       "test_rmse",
                                       "train_loss",
+                                      kMedianResponsePath,
+                                      kP95ResponsePath,
+                                      kP99ResponsePath,
+                                      kUtilisationPath,
                                       "round_s",
                                       "lost_work_share",
                                       "lost_share",
@@ -38,7 +44,8 @@ inline constexpr std::array kKeyPaths{"test_accuracy",
 [[nodiscard]] std::string_view topic_of_key_figure(std::string_view path);
 
 /// Returns the round time, and whichever of the other figures apply. A run without a finished round has none.
-/// Only a run with unequal shards has "lost_work_share". The quality of a diverged model is not a number.
+/// Only a run with unequal shards has "lost_work_share". The quality of a diverged model is not a number, and
+/// neither is a response time that falls among lost requests.
 [[nodiscard]] std::vector<KeyFigure> key_figures_of(const Summary& summary);
 
 /// Whether the figure says only that a rare harm did not occur. A table omits a column that has nothing else.

@@ -241,6 +241,8 @@ std::string problem_of(const Summary& summary, const Judgement& judgement) {
       if (!judgement.guess) return "the model learned nothing: its training loss did not fall";
       return lacks_test_rows(judgement) ? "the model is not clearly better than a guess"
                                         : "the model is no better than a guess";
+    case Outcome::overloaded:
+      return "the service is overloaded" + cause + ", so its response times grow with the length of the run";
     case Outcome::learned:
     case Outcome::completed:
       break;

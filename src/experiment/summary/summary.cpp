@@ -260,6 +260,7 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
                          .huge_to_hub = if_huge(run.hub->received_bytes)};
   summary.tree = run.tree;
   summary.lengths = run.lengths;
+  summary.response_time = run.response_time;
   report_coordinator(config, run, result);
   summary.last_refusal = run.last_refusal;
   if (run.totals["results"].count() > 0) {

@@ -165,7 +165,8 @@ SlowestRound report_slowest_round(const WaitTotals& totals, double run_s, const 
                        .miner = totals.slowest.miner.value_or(0),
                        .times_s = of_round.times_s,
                        .fetch_s = of_round.fetch_s,
-                       .exchange_s = of_round.exchange_s};
+                       .exchange_s = of_round.exchange_s,
+                       .setup_s = of_round.setup_s};
   if (totals.rounds == 1) return slowest;
   const auto others = static_cast<double>(totals.rounds - 1);
   slowest.others_s = std::max(0.0, run_s - totals.slowest_s) / others;
@@ -196,7 +197,8 @@ std::optional<WaitReport> report_waits(const RoundTimes& times, const Network& n
                     .slowest = report_slowest_round(rounds, result.totals["duration_s"].sum.value(), causes),
                     .retry_s = totals.retry_s,
                     .fetch_s = totals.fetch_s,
-                    .exchange_s = totals.exchange_s};
+                    .exchange_s = totals.exchange_s,
+                    .setup_s = totals.setup_s};
   for (std::size_t index = 0; index < totals.sources.size(); ++index) {
     const auto source = static_cast<WaitSource>(index);
     if (totals[source].time_s > 0) std::ranges::move(causes.of(totals, source), std::back_inserter(report.causes));

@@ -56,9 +56,11 @@ void add_share(WaitTotals& totals, const WaitShare& share, const protocol::Round
       }
       break;
     case WaitKind::download:
-    case WaitKind::upload:
-      add_to_source(totals, WaitSource::messages, share, waits.straggler);
+    case WaitKind::upload: {
+      const bool is_setup = share.purpose == protocol::WorkPurpose::setup;
+      add_to_source(totals, is_setup ? WaitSource::setup : WaitSource::messages, share, waits.straggler);
       break;
+    }
     case WaitKind::paused:
       add_to_source(totals, share.miner ? WaitSource::pause : WaitSource::server_pause, share, waits.straggler);
       break;
@@ -129,6 +131,7 @@ void WaitTotals::add(const protocol::RoundWaits& waits, double duration_s, std::
   }
   for (std::size_t kind = 0; kind < times_s.size(); ++kind) times_s.at(kind) += waits.parts.at(kind).time_s;
   retry_s += waits.retry_s;
+  setup_s += waits.setup_s;
   fetch_s += waits.fetch_s;
   exchange_s += waits.exchange_s;
   deepest_queue = std::max(deepest_queue, waits.deepest_queue);
@@ -177,7 +180,7 @@ WaitTotals WaitTotals::in_proportions_of(WaitTotals assignments) const {
 }
 
 void WaitTotals::serialize(Archive& archive) {
-  archive(rounds, times_s, hub_s, retry_s, fetch_s, exchange_s, deepest_queue, links, cuts);
+  archive(rounds, times_s, hub_s, retry_s, fetch_s, exchange_s, setup_s, deepest_queue, links, cuts);
   archive(slowest_round, slowest_s, slowest, slowest_shares);
   for (OfSource& source : sources) archive(source);
 }

@@ -76,11 +76,12 @@ enum class WaitSource : std::uint8_t {
   server_pause,  ///< of a leader or an aggregator, like the next one
   server_failure,
   cut,  ///< a partition, or an outage of the hub
-  retry
+  retry,
+  setup
 };
-inline constexpr std::array<std::string_view, 14> kWaitSourceNames{
-    "computing", "messages",    "pause", "crash",        "loss",           "shared_link", "queue",
-    "absence",   "coordinator", "votes", "server_pause", "server_failure", "partition",   "retry"};
+inline constexpr std::array<std::string_view, 15> kWaitSourceNames{
+    "computing",   "messages", "pause",        "crash",          "loss",      "shared_link", "queue", "absence",
+    "coordinator", "votes",    "server_pause", "server_failure", "partition", "retry",       "setup"};
 
 /// One miner's own part of the time of a source.
 struct MinerWaits {
@@ -106,7 +107,7 @@ struct WaitTotals {
 
   Round rounds = 0;
   WaitTimes times_s{};
-  double hub_s = 0, retry_s = 0, fetch_s = 0, exchange_s = 0;
+  double hub_s = 0, retry_s = 0, fetch_s = 0, exchange_s = 0, setup_s = 0;
   std::uint64_t deepest_queue = 0;
   std::array<OfSource, kWaitSourceNames.size()> sources{};
   LongestWaits<std::string> links;

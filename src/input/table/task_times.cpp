@@ -2,13 +2,11 @@
 #include "input/table/task_times.hpp"
 
 #include "core/input_notes.hpp"
-#include "input/table/column_dates.hpp"
 #include "input/table/column_roles.hpp"
 #include "input/table/log_formats.hpp"
 #include "input/table/quantity_cells.hpp"
 #include "input/table/quantity_column.hpp"
 #include "input/table/slurm_rows.hpp"
-#include "input/table/split_time.hpp"
 
 #include <algorithm>
 #include <array>
@@ -39,11 +37,6 @@ std::optional<std::size_t> column_with_cell(const TableReader& table, const Pred
     if (const auto cell = std::ranges::find_if(row, fits); cell != row.end())
       return static_cast<std::size_t>(cell - row.begin());
   return std::nullopt;
-}
-
-// Slurm writes "Unknown" for a time that has not come.
-bool is_unknown_time(std::string_view text) {
-  return is_gap(text) || text == "Unknown" || is_zero_date(text);
 }
 
 // Decides which rows are tasks, and counts the others.
@@ -175,39 +168,31 @@ constexpr std::array kUnmodelledFacts{
     UnmodelledFact{ColumnRole::task_dependencies, shows_dependency,
                    "tasks depend on others, but none waits here, so the real job may take longer"}};
 
-// Reads the times that put the tasks in order.
-class TaskOrder {
- public:
-  // \param ends of the tasks, which help to tell the order of day and month; or else the same column as `times`.
-  TaskOrder(const TableReader& table, std::size_t times, std::size_t ends, const TableFormat& format)
-      : table_(table), cells_(table, times, Dimension::duration, ""), dates_(table, times, ends) {
-    if (const std::optional<SplitPeriod> period = SplitPeriod::open(table, times, ends, format)) {
-      split_ = period->start;
-    } else if (const std::optional<DayAndClock> halves = split_time_of(table, times)) {
-      split_.emplace(table, *halves, format);
-    } else {
-      dates_.settle(format);
-    }
-  }
-
-  // A task without a time comes last.
-  [[nodiscard]] double rank() {
-    if (is_unknown_time(table_.text(cells_.column()))) return std::numeric_limits<double>::infinity();
-    return split_ ? split_->read(table_) : dates_.read(cells_);
-  }
-
- private:
-  const TableReader& table_;
-  QuantityCells cells_;
-  ColumnDates dates_;
-  std::optional<SplitTime> split_;
-};
-
 // Collects the tasks of several files.
 class TaskLog {
  public:
-  explicit TaskLog(std::size_t files) : files_(files) {}
+  struct Task {
+    double rank = std::numeric_limits<double>::infinity();  // A task without a rank comes last.
+    double time_s = 0;
+    double instant_s = 0;
+  };
 
+  // \param instants is a further column to read; may be null.
+  TaskLog(ColumnOptions options, const NamedInstants* instants) : instants_(instants) {
+    const auto more = std::exchange(options.more_paths, std::nullopt).value_or(std::vector<InputFile>{});
+    files_ = 1 + more.size();
+    read(options.path.path, options);
+    for (const InputFile& file : more) read(file.path, options);
+    if (!std::ranges::is_sorted(tasks_, {}, &Task::rank)) std::ranges::stable_sort(tasks_, {}, &Task::rank);
+  }
+
+  [[nodiscard]] std::vector<double> values_of(double Task::*member) const {
+    std::vector<double> values(tasks_.size());
+    std::ranges::transform(tasks_, values.begin(), member);
+    return values;
+  }
+
+ private:
   void read(const std::string& path, ColumnOptions options) {
     const TableRequest request{.text = {.format = options.format.value_or(TableFormat{}), .column = options.column},
                                .usual_separator = separator_};
@@ -215,10 +200,14 @@ class TaskLog {
     separator_ = table.separator();
     const std::size_t column = table.column_index(options.column), first = tasks_.size();
     if (!options.unit) options.unit = unit_in_log(table, column);
-    std::optional<TaskOrder> order;
+    std::optional<InstantColumn> order, instants;
     if (options.order_by && !options.order_by->empty()) {
       const std::size_t times = table.column_index(*options.order_by);
-      order.emplace(table, times, options.start_column ? column : times, request.text.format);
+      order.emplace(table, times, options.start_column ? column : times, request.text.format, "");
+    }
+    if (instants_ != nullptr) {
+      const std::size_t times = table.column_index(instants_->column);
+      instants.emplace(table, times, options.start_column ? column : times, request.text.format, instants_->unit);
     }
     if (!options.order_by) warn_of_order(table);
     watch_columns(table);
@@ -229,7 +218,8 @@ class TaskLog {
       if (rows.is_skipped_by_reader()) return false;
       warn_of_unmodelled(table);
       tasks_.emplace_back();
-      if (order) tasks_.back().rank = order->rank();
+      if (order) tasks_.back().rank = order->time_or_never_s();
+      if (instants && !table.is_named_total()) tasks_.back().instant_s = instants->time_s();
       return false;
     });
     rows.report();
@@ -241,18 +231,6 @@ class TaskLog {
                       shown_text(options.column)));
     warn_of_workflow(table, column, seconds.size());
   }
-
-  [[nodiscard]] std::vector<double> ordered_times() {
-    if (!std::ranges::is_sorted(tasks_, {}, &Task::rank)) std::ranges::stable_sort(tasks_, {}, &Task::rank);
-    std::vector<double> seconds(tasks_.size());
-    std::ranges::transform(tasks_, seconds.begin(), &Task::time_s);
-    return seconds;
-  }
-
- private:
-  struct Task {
-    double rank = std::numeric_limits<double>::infinity(), time_s = 0;
-  };
 
   static void warn_of_order(const TableReader& table) {
     const LogFormat* const log = log_format_of(table.header());
@@ -293,7 +271,8 @@ class TaskLog {
                       fmt::format(R"(column "{}": {})", shown_text(table.header()[column]), fact->warning));
   }
 
-  std::size_t files_;
+  const NamedInstants* instants_;
+  std::size_t files_ = 1;
   std::vector<Task> tasks_;
   TableSeparator separator_ = TableSeparator::comma;  // Only a change from one file to the next gets a note.
   std::vector<std::pair<const UnmodelledFact*, std::size_t>> watched_;
@@ -344,13 +323,11 @@ TaskRowColumns::TaskRowColumns(const TableReader& table)
 }
 
 std::vector<double> read_task_times(const ColumnOptions& options) {
-  ColumnOptions of_each = options;
-  const std::vector<InputFile> more =
-      std::exchange(of_each.more_paths, std::nullopt).value_or(std::vector<InputFile>{});
-  TaskLog log{1 + more.size()};
-  log.read(options.path.path, of_each);
-  for (const InputFile& file : more) log.read(file.path, of_each);
-  return log.ordered_times();
+  return TaskLog{options, nullptr}.values_of(&TaskLog::Task::time_s);
+}
+
+std::vector<double> read_task_instants(const ColumnOptions& options, const NamedInstants& instants) {
+  return TaskLog{options, &instants}.values_of(&TaskLog::Task::instant_s);
 }
 
 }  // namespace stakemine::config

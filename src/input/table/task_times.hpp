@@ -3,6 +3,7 @@
 #pragma once
 
 #include "input/table/column_options.hpp"
+#include "input/table/instant_column.hpp"
 #include "input/table/table_reader.hpp"
 
 #include <cstddef>
@@ -28,5 +29,7 @@ struct TaskRowColumns {
 /// Returns at least one time, in [0, kLongestTask_s]. Job steps, tasks that have not ended, and rows without a time are
 /// left out with a note. \throws UserError `file:line: …` for a bad cell.
 [[nodiscard]] std::vector<double> read_task_times(const ColumnOptions& options);
+/// Returns a point in time, such as the submission, for each of these tasks, in the same order and in seconds.
+[[nodiscard]] std::vector<double> read_task_instants(const ColumnOptions& options, const NamedInstants& instants);
 
 }  // namespace stakemine::config

@@ -43,7 +43,11 @@ class TaskColumns {
     if (!found) refuse(options);
     time = *found;
     if (found == ended_) start = began_;
-    order = began_ ? began_ : instants_for(ColumnRole::task_submission);
+    submission = instants_for(ColumnRole::task_submission);
+    order = began_ ? began_ : submission;
+    if (const Column stamp = table.find_column("timestamp");
+        !submission && stamp && stamp != time && first_instant(*stamp))
+      submission = stamp;
     for (const std::size_t column : columns_of_log(&config::LogFormat::order))
       if (!order && first_instant(column)) order = column;
   }
@@ -59,8 +63,16 @@ class TaskColumns {
     return std::string{start ? guessed_unit_of_times(usual_instant(time), 0) : "s"};
   }
 
+  // Returns the field that replays the tasks at their times of submission. Requires that column.
+  [[nodiscard]] config::Value arrivals() const {
+    config::Value field = config::Value::make_object({{"column", table_.header()[submission.value()]}});
+    const std::string_view unit = guessed_unit_of_times(usual_instant(*submission), 0);
+    if (unit != "s") field.set("unit", std::string{unit});
+    return field;
+  }
+
   std::size_t time = 0;  // It has the durations, or the ends if there is a `start`.
-  Column start, order;
+  Column start, order, submission;
 
  private:
   [[nodiscard]] config::QuantityCells cells(std::size_t column) const {
@@ -258,7 +270,7 @@ Inspection propose_tasks(const InspectOptions& options) {
   for (const auto& column : {columns.start, columns.order, rows.job, rows.state, rows.exit_code})
     if (column) used.insert(*column);
   const auto name_of = [&](std::size_t column) { return fmt::format("\"{}\"", printable(names[column])); };
-  const std::string text = fmt::format(
+  std::string text = fmt::format(
       "{}{}: {}, with {}\n  duration   {}{}\n  order      {}\n{}"
       "They take {} together. The median is {}, and the longest {}.\n"
       "The tasks are independent, need one core each, and wait in one queue. Their bytes and the latency are "
@@ -269,6 +281,10 @@ Inspection propose_tasks(const InspectOptions& options) {
       columns.order ? name_of(*columns.order) : "as the rows stand", unused_columns(table, used),
       format_duration(std::accumulate(seconds.begin(), seconds.end(), 0.0)), format_duration(median_s),
       format_duration(seconds.back()));
+  if (columns.submission)
+    text += fmt::format(
+        "All are there at the start. To let them arrive as in the log, add to the task:\n  \"arrivals\": {}\n",
+        printable(config::to_json(columns.arrivals())));
   return proposal_of(
       text, {{"rounds", "1"},
              {"task", fmt::format(R"({{"type": "synthetic", "shard_time": {}, "reference_speed": "1 Gflop/s", )"

@@ -8,6 +8,7 @@
 namespace stakemine::protocol {
 
 void Dispatcher::on_timer(WorkerIndex index) {
+  if (post_->holds(in_flight_.oldest_slot(index))) return;  // Its deadline begins after the miner's set-up.
   if (parts_.setup.protocol.has_heartbeats() && has_leader()) {
     check_silence(index);
   } else {
@@ -61,8 +62,10 @@ void Dispatcher::on_deadline(WorkerIndex index) {
   // Give the chunks back to the queue. If the miner's further chunks are halved, the oldest one may only have been too
   // large. It then counts as no miss, and uses no retry.
   const bool has_halved = cancel_and_halve(oldest);
-  // A long task is no sign of a bad miner, so it counts as no miss either.
-  if (!has_halved && !in_flight_.is_long_task(oldest)) detector_.count_miss(index);
+  // A long task is no sign of a bad miner, so it counts as no miss either. A service counts none, because in a long
+  // window every miner would miss a few requests in a row by chance, and be out for good.
+  const bool counts_misses = requests_ == nullptr;
+  if (counts_misses && !has_halved && !in_flight_.is_long_task(oldest)) detector_.count_miss(index);
   lose_chunks(in_flight_.all_open_slots(index), has_halved ? spared : used);
   queue_->on_unavailable(workers_[index].place);
   wake_idle_workers();
@@ -121,7 +124,7 @@ void Dispatcher::on_absence(WorkerIndex index) {
 
   // Give the worker new work if it has failed and is back. Otherwise, only the idle workers get work.
   const bool has_failed = !lost.empty() || detector_.is_overdue(index);
-  await_absent_checker(index);  // This may mark the worker as away.
+  await_absent_miner(index);  // This may mark the worker as away.
   if (has_failed && !detector_.is_away(index)) {
     resume(index);
   } else {
@@ -156,10 +159,11 @@ void Dispatcher::lose_to_absence(std::span<const std::uint32_t> slots) {
   lose_chunks(slots, is_spared ? WorkQueue::Retry::spared : WorkQueue::Retry::used);
 }
 
-// Usually, offer_work() notices that a miner has left, and awaits its return. But checks are never offered to an absent
-// miner, so its return must be awaited here.
-void Dispatcher::await_absent_checker(WorkerIndex index) {
-  if (in_flight_.has_checks() && parts_.presence.has_left(workers_[index].miner, now_)) await_return(index);
+// Usually, offer_work() notices that a miner has left, and awaits its return. But checks and routed requests are never
+// offered to an absent miner, so its return must be awaited here.
+void Dispatcher::await_absent_miner(WorkerIndex index) {
+  const bool draws_miners = in_flight_.has_checks() || requests_ != nullptr;
+  if (draws_miners && parts_.presence.has_left(workers_[index].miner, now_)) await_return(index);
 }
 
 bool Dispatcher::cancel_and_halve(std::uint32_t slot) {

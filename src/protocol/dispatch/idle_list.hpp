@@ -30,6 +30,12 @@ class IdleList {
     entries_.erase(entries_.begin(), entries_.begin() + static_cast<std::ptrdiff_t>(first_));
     first_ = 0;
   }
+  template <class Predicate>
+  void erase_if(const Predicate& is_unwanted) {
+    entries_.erase(entries_.begin(), entries_.begin() + static_cast<std::ptrdiff_t>(first_));
+    first_ = 0;
+    std::erase_if(entries_, is_unwanted);
+  }
 
  private:
   std::vector<Entry> entries_;

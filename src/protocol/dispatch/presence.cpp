@@ -165,6 +165,20 @@ void Presence::change_weights(const Occasion& occasion) {
   leave_out_absent();  // This comes last, so that no step above can give an absent miner a weight.
 }
 
+std::vector<std::uint64_t> Presence::weights_with_absent(const Reputations* reputations) const {
+  const std::span<const std::uint64_t> known = absent_.empty() ? weights() : setup_.assigner->weights();
+  std::vector<std::uint64_t> all(known.begin(), known.end());
+  if (absent_.empty()) return all;
+  if (setup_.scheduler != nullptr) {
+    for (MinerIndex miner = 0; miner < all.size(); ++miner) all[miner] = setup_.scheduler->weight(miner);
+    return all;
+  }
+  if (reputations != nullptr) reputations->weigh(all);
+  if (setup_.speeds != nullptr) setup_.speeds->weigh(all);
+  if (setup_.cap != nullptr) setup_.cap->cap_again(all);
+  return all;
+}
+
 void Presence::end_round(Round round) {
   if (changed_weights().empty()) return;  // The assigner counts the quotas of its own weights itself.
   // Keep the uncounted rounds consecutive, so that their first round and their number describe them.

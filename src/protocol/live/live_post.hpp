@@ -26,7 +26,8 @@ class LivePost final : public Post {
 
   void send(Conversation& conversation, std::span<const Errand> errands) override;
   std::optional<VirtualTime> cancel(Conversation& conversation, std::uint32_t slot) override;
-  [[nodiscard]] std::optional<VirtualTime> really_done(Conversation& conversation, std::uint32_t slot) const override {
+  [[nodiscard]] std::optional<VirtualTime> really_done(const Conversation& conversation,
+                                                       std::uint32_t slot) const override {
     return open_.at({&conversation, slot}).live->done;
   }
   void remind(const Reminder& reminder) override;

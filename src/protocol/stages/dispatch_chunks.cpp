@@ -5,11 +5,19 @@
 #include "core/tie_rank.hpp"
 #include "protocol/dispatch/queue_properties.hpp"
 #include "protocol/round_state.hpp"
+#include "protocol/stake_lottery.hpp"
 
 #include <algorithm>
 #include <functional>
 
 namespace stakemine::protocol {
+
+DispatchChunks::DispatchChunks(RunParts& parts) : parts_(parts) {
+  if (!parts.workload.has_arrivals()) return;
+  service_.emplace();
+  service_->expected_requests.resize(parts.population.size());
+  service_->prefetch = parts.setup.protocol.dispatch->prefetch;
+}
 
 std::vector<MinerIndex> DispatchChunks::draw_order(std::span<const ShardRange> allocated, Round round,
                                                    VirtualTime now) const {
@@ -47,13 +55,8 @@ std::optional<Request> DispatchChunks::begin(RoundState& round, engine::Context&
   for (const MinerIndex miner : dispatcher_->workers().miners()) in_drawn_order.push_back(allocated[miner]);
   const std::size_t miners = in_drawn_order.size();
   round.plan.clear();
-  Scheduler* const chunk_sizer = parts_.chunk_sizes();  // null unless the scheduler chooses the sizes of chunks
-  // A backup repeats only a piece of a chunk if the scheduler chooses the sizes, and otherwise the whole chunk.
-  const WorkQueue::Source kind_of_backups =
-      chunk_sizer != nullptr ? WorkQueue::Source::piece : WorkQueue::Source::backup;
-  queues_.emplace(protocol, in_drawn_order, kind_of_backups, dispatcher_->workers());
-  const std::uint64_t max_chunks = most_chunks(protocol, shards, miners);
-  const Request request = dispatcher_->hand_out(*queues_, max_chunks, context.now(), chunk_sizer);
+  const Request request = service_ ? serve_requests(in_drawn_order, round, context.now())
+                                   : hand_out_chunks(in_drawn_order, shards, context.now());
 
   // A round without shards does not send that request. It waits for the deadline only if no miner can work.
   if (shards == 0) {
@@ -65,23 +68,53 @@ std::optional<Request> DispatchChunks::begin(RoundState& round, engine::Context&
   return request;
 }
 
+Request DispatchChunks::hand_out_chunks(std::span<const ShardRange> allocation, std::uint64_t shards, VirtualTime now) {
+  const ProtocolConfig& protocol = parts_.setup.protocol;
+  Scheduler* const chunk_sizer = parts_.chunk_sizes();  // null unless the scheduler chooses the sizes of chunks
+  // A backup repeats only a piece of a chunk if the scheduler chooses the sizes, and otherwise the whole chunk.
+  const WorkQueue::Source kind_of_backups =
+      chunk_sizer != nullptr ? WorkQueue::Source::piece : WorkQueue::Source::backup;
+  queues_.emplace(protocol, allocation, kind_of_backups, dispatcher_->workers());
+  return dispatcher_->hand_out(*queues_, most_chunks(protocol, shards, allocation.size()), now, chunk_sizer);
+}
+
+Request DispatchChunks::serve_requests(std::span<const ShardRange> allocation, const RoundState& round,
+                                       VirtualTime now) {
+  const ProtocolConfig& protocol = parts_.setup.protocol;
+  const std::vector<std::uint64_t> weights =
+      scale_to_62_bits(parts_.presence.weights_with_absent(parts_.reputations_for(AppliesTo::allocation)));
+  std::vector<std::uint64_t> weights_of_places;
+  for (const MinerIndex miner : dispatcher_->workers().miners()) weights_of_places.push_back(weights[miner]);
+  // The requests have been arriving since the round began, even if it has waited for a miner since.
+  RequestQueue::Traffic traffic{.begin = round.began,
+                                .arrivals = parts_.workload.arrivals(round.number, round.began),
+                                .router = {std::move(weights_of_places), parts_.setup.seed, round.number}};
+  requests_.emplace(protocol, std::move(traffic), allocation, dispatcher_->workers());
+  const std::uint64_t max_chunks = most_chunks(protocol, parts_.workload.shards(), allocation.size());
+  return dispatcher_->serve_requests(*requests_, max_chunks, now);
+}
+
 std::optional<Request> DispatchChunks::on_responses(RoundState& round, const engine::Responses& /*responses*/,
                                                     engine::Context& context) {
+  if (service_) service_->add(round.number, requests_->finish(context.now()), dispatcher_->workers().miners());
+  requests_.reset();
   queues_.reset();
   dispatcher_->collect(context);
   round.one_update_per_miner = false;
-  // With work stealing, set two estimates to 0. They assume that each miner computes the shards allocated to it.
-  if (parts_.setup.protocol.dispatch->steal)
+  // Two estimates assume that each miner computes the shards allocated to it, one after another. Else set them to 0.
+  if (parts_.setup.protocol.dispatch->steal || service_)
     for (const char* const estimate : {"mismatch_s", "rounding_s"}) round.record.metrics.set(MetricId{estimate}, 0);
   return std::nullopt;
 }
 
 void DispatchChunks::serialize(Archive& archive) {
   archive(totals_.chunks, totals_.stolen_shards, totals_.backup_shards);
+  if (service_) archive(*service_);
 }
 
 void DispatchChunks::report(const RoundState& /*round*/, RunOutcome& outcome) const {
   outcome.dispatch = totals_;
+  outcome.service = service_;
 }
 
 }  // namespace stakemine::protocol

@@ -7,6 +7,7 @@
 
 #include "protocol/dispatch/chunk_queues.hpp"
 #include "protocol/dispatch/dispatcher.hpp"
+#include "protocol/dispatch/request_queue.hpp"
 #include "protocol/round_stage.hpp"
 #include "protocol/run_outcome.hpp"
 #include "protocol/run_parts.hpp"
@@ -21,7 +22,7 @@ class DispatchChunks final : public RoundStage {
   static constexpr bool kReadsUpdates = true;  // The chunks of a miner are merged.
 
   /// \param parts must outlive this.
-  explicit DispatchChunks(RunParts& parts) : parts_(parts) {}
+  explicit DispatchChunks(RunParts& parts);
 
   [[nodiscard]] std::string_view name() const override { return "dispatch_chunks"; }
   std::optional<Request> begin(RoundState& round, engine::Context& context) override;
@@ -35,11 +36,17 @@ class DispatchChunks final : public RoundStage {
   /// the queue "guided", larger weights come first. \param allocated [miners].
   [[nodiscard]] std::vector<MinerIndex> draw_order(std::span<const ShardRange> allocated, Round round,
                                                    VirtualTime now) const;
+  /// These two fill the round's queue, and return the request that empties it. \param allocation [places].
+  [[nodiscard]] Request hand_out_chunks(std::span<const ShardRange> allocation, std::uint64_t shards, VirtualTime now);
+  [[nodiscard]] Request serve_requests(std::span<const ShardRange> allocation, const RoundState& round,
+                                       VirtualTime now);
 
   RunParts& parts_;
   DispatchTotals totals_;
+  std::optional<ServiceTally> service_;  // absent unless the shards arrive over time
   // These members describe the current round.
   std::optional<ChunkQueues> queues_;
+  std::optional<RequestQueue> requests_;  // takes their place in a service
   std::optional<Dispatcher> dispatcher_;
 };
 

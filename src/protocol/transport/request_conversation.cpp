@@ -23,7 +23,9 @@ void RequestConversation::begin(Post& post, VirtualTime now) {
   is_open_.assign(open_, true);
   responses_ = 0;
   tag_ = request.tag;
-  due_ = request.timeout ? later(now, *request.timeout) : kNever;
+  // With set-ups, each errand has a deadline of its own.
+  const std::optional<Duration> own_timeout = request.awaits_setups ? request.timeout : std::nullopt;
+  due_ = request.timeout && !own_timeout ? later(now, *request.timeout) : kNever;
   is_complete_ = false;
   post.remind({.key = kDeadlineKey, .due = due_});
 
@@ -37,6 +39,7 @@ void RequestConversation::begin(Post& post, VirtualTime now) {
                        .slot = target,
                        .tag = tag_,
                        .bytes = request.bytes[target],
+                       .timeout = own_timeout,
                        .rank = rank,
                        .travelling = request.travelling,
                        .body = engine::Body::of(engine::ScatterItem{tag_, target})});
@@ -90,6 +93,10 @@ void RequestConversation::on_response(const Errand& errand, Post& post, VirtualT
   post.remind({.key = kDeadlineKey, .due = due_});
 }
 
+void RequestConversation::on_overdue(const Errand& errand, Post& /*post*/, VirtualTime /*now*/) {
+  close(errand.slot, errand.really_done);
+}
+
 void RequestConversation::on_reminder(std::uint64_t key, Post& post, VirtualTime now) {
   if (key == kDeadlineKey) {
     if (now == due_) is_complete_ = true;  // Otherwise it is the deadline of an earlier request.
@@ -139,9 +146,11 @@ void RequestConversation::take_values(const Errand& errand, std::vector<double>&
 
 void RequestConversation::take(Traffic traffic) {
   traffic_ = std::move(traffic);
-  if (round_.request.conversation == nullptr) return;
+  const Request& request = round_.request;
+  if (request.awaits_setups) gate_->keep_downloads(std::exchange(traffic_.message_ends, {}));
+  if (request.conversation == nullptr && !request.awaits_setups) return;
   round_.record.metrics.add(kMessages, traffic_.messages);
-  round_.record.metrics.add(kLateMessages, traffic_.late_messages);
+  if (request.conversation != nullptr) round_.record.metrics.add(kLateMessages, traffic_.late_messages);
   round_.record.metrics.add(kBytes, traffic_.bytes);
 }
 

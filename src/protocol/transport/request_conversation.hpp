@@ -6,6 +6,7 @@
 #include "protocol/round_stage.hpp"
 #include "protocol/round_state.hpp"
 #include "protocol/transport/post.hpp"
+#include "protocol/transport/setup_gate.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -15,23 +16,25 @@ namespace stakemine::protocol {
 
 class RequestConversation final : public Conversation {
  public:
-  /// All parameters must outlive this.
-  RequestConversation(RoundPipeline& stages, RoundState& round, Workload& workload)
-      : stages_(stages), round_(round), workload_(workload) {}
+  /// All parameters must outlive this. \param gate is null if miners need no set-up.
+  RequestConversation(RoundPipeline& stages, RoundState& round, Workload& workload, SetupGate* gate)
+      : stages_(stages), round_(round), workload_(workload), gate_(gate) {}
 
-  /// The conversation that carries the round's request: the stage's own, or this one.
+  /// The conversation that carries the round's request: the stage's own, or this one. Call it once for each request.
   [[nodiscard]] Conversation& of_request() {
-    return round_.request.conversation != nullptr ? *round_.request.conversation : *this;
+    Conversation& conversation = round_.request.conversation != nullptr ? *round_.request.conversation : *this;
+    return round_.request.awaits_setups ? gate_->around(conversation) : conversation;
   }
 
-  /// Takes the traffic of that conversation, which has ended. If it was the stage's own, this adds the traffic to the
-  /// round's metrics. Otherwise the stage's driver counts it, from responses().
+  /// Takes the traffic of that conversation, which has ended. If it was the stage's own, or had set-ups, this adds the
+  /// traffic to the round's metrics. Otherwise the stage's driver counts it, from responses().
   void take(Traffic traffic);
   /// For the stage; valid until the next request begins.
   [[nodiscard]] engine::Responses responses() const;
 
   void begin(Post& post, VirtualTime now) override;
   void on_response(const Errand& errand, Post& post, VirtualTime now) override;
+  void on_overdue(const Errand& errand, Post& post, VirtualTime now) override;
   void on_reminder(std::uint64_t key, Post& post, VirtualTime now) override;
   [[nodiscard]] bool is_complete() const override { return is_complete_; }
   void end(Post& post, VirtualTime now) override;
@@ -55,6 +58,7 @@ class RequestConversation final : public Conversation {
   RoundPipeline& stages_;
   RoundState& round_;
   Workload& workload_;
+  SetupGate* gate_;
   std::vector<VirtualTime> arrivals_;  // [targets], like the next one
   std::vector<bool> is_open_;
   std::uint64_t responses_ = 0, open_ = 0;

@@ -18,6 +18,7 @@ double taken_response_bytes(const Request& request, const engine::Responses& res
 
 // Adds the messages and bytes of a request that has ended to the metrics, for each direction in which they travel.
 void count_traffic(const Request& request, const engine::Responses& responses, MetricRow& metrics) {
+  if (request.awaits_setups) return;  // RequestConversation has counted all of its traffic.
   if (engine::requests_travel(request.travelling)) {
     double bytes = responses.cut.repeated_bytes;
     for (const std::uint64_t size : request.bytes) bytes += static_cast<double>(size);

@@ -24,8 +24,8 @@ std::uint64_t response_bytes_of(const Request& request, std::size_t target) {
 }
 
 // Keeps only the targets for which the coordinator has waited longest before it gave them up.
-void keep_last_given_up(std::vector<std::size_t>& targets, const Request& request, VirtualTime now) {
-  const auto end_of_wait = [&](std::size_t target) { return std::min(now, request.given_up[target]); };
+template <class EndOfWait>
+void keep_last_given_up(std::vector<std::size_t>& targets, const EndOfWait& end_of_wait) {
   const std::size_t last = std::ranges::max(targets, {}, end_of_wait);
   const VirtualTime latest = end_of_wait(last);
   std::erase_if(targets, [&](std::size_t target) { return end_of_wait(target) < latest; });
@@ -39,7 +39,7 @@ WorkPurpose purpose_of(bool is_retry, bool is_check) {
 
 }  // namespace
 
-CriticalPath::CriticalPath(const RunParts& parts) : parts_(parts) {
+CriticalPath::CriticalPath(const RunParts& parts) : parts_(parts), is_service_(parts.workload.has_arrivals()) {
   if (parts.setup.protocol.dispatch && parts.setup.availability != nullptr) outages_ = *parts.setup.availability;
 }
 
@@ -99,7 +99,7 @@ void CriticalPath::note_wait_for_thread(MinerIndex miner, Duration wait) {
 }
 
 void CriticalPath::complete(RoundTrip& trip) {
-  trip.departed = trip.sent;
+  trip.departed = parts_.miner_setups ? parts_.miner_setups->hold_at(trip.miner, trip.sent).until : trip.sent;
   const bool has_waited_for_thread = !waits_for_threads_.empty() && waits_for_threads_[trip.miner] > Duration{0};
   if (has_waited_for_thread) {
     trip.held += waits_for_threads_[trip.miner];
@@ -110,8 +110,12 @@ void CriticalPath::complete(RoundTrip& trip) {
 
   // Add the request's delay in the coordinator's queue, and the time at which the response reached that queue.
   const auto [delay, returned] = queue()->take(trip.miner, trip.tag);
-  trip.departed = later(trip.sent, delay);
+  trip.departed = later(trip.departed, delay);
   if (returned <= trip.ended) trip.returned = std::min(trip.returned, returned);
+}
+
+void CriticalPath::forget_trip(const RoundTrip& trip) const {
+  if (queue() != nullptr) (void)queue()->take(trip.miner, trip.tag);
 }
 
 void CriticalPath::add_assignment(const RoundTrip& trip) {
@@ -129,8 +133,17 @@ void CriticalPath::add_assignment(const RoundTrip& trip) {
   }
 }
 
-std::size_t CriticalPath::awaited_target(const Request& request, const engine::Responses& responses,
+VirtualTime CriticalPath::given_up_at(const RoundState& round, std::size_t target) const {
+  const Request& request = round.request;
+  const VirtualTime notice = request.given_up.empty() ? kNever : request.given_up[target];
+  if (!request.awaits_setups || !request.timeout) return notice;
+  const MinerSetups::Hold hold = parts_.miner_setups->hold_at(miner_of(request.targets[target]), round.request_sent);
+  return std::min(notice, later(hold.until, *request.timeout));
+}
+
+std::size_t CriticalPath::awaited_target(const RoundState& round, const engine::Responses& responses,
                                          VirtualTime now) const {
+  const Request& request = round.request;
   if (measures_visits_) {
     const auto slowest = std::ranges::max_element(visits_, {}, &Visit::done);
     return static_cast<std::size_t>(slowest - visits_.begin());
@@ -161,7 +174,8 @@ std::size_t CriticalPath::awaited_target(const Request& request, const engine::R
   if (last && (has_enough || now - arrivals[*last] <= Duration{1})) return *last;
 
   // Otherwise take the missing response that would have completed the request: if n are lacking, the nth to come.
-  if (!request.given_up.empty()) keep_last_given_up(missing, request, now);
+  if (!request.given_up.empty() || request.awaits_setups)
+    keep_last_given_up(missing, [&](std::size_t target) { return std::min(now, given_up_at(round, target)); });
   const std::size_t lacking = std::min(missing.size(), required - responses.count);
   const auto completing = missing.begin() + static_cast<std::ptrdiff_t>(lacking - 1);
   const auto expected_order = [&](std::size_t target) {
@@ -217,7 +231,7 @@ RoundTrip CriticalPath::trip_of_target(const RoundState& round, const engine::Re
 
 void CriticalPath::follow_target(const RoundState& round, const engine::Responses& responses, VirtualTime now) {
   const Request& request = round.request;
-  const std::size_t target = awaited_target(request, responses, now);
+  const std::size_t target = awaited_target(round, responses, now);
   RoundTrip trip = trip_of_target(round, responses, target, now);
   complete(trip);
   tally_.add_lag(trip.miner, lag_of(target, request, responses, now));
@@ -343,7 +357,9 @@ void CriticalPath::end_request(const RoundState& round, const engine::Responses&
   const bool waits_for_votes = asks_validators || stage_tag == kVoteTag || stage_tag == kRatingTag;
   const Duration earlier_uploads = tally_.uploads();
   std::optional<std::uint32_t> cut;  // the partition or outage that explains a timeout
-  if (request.conversation != nullptr) {
+  if (request.conversation != nullptr && is_service_) {
+    tally_.extend({WaitKind::queue, now});
+  } else if (request.conversation != nullptr) {
     // The stage has sent single messages, such as chunks, and has added their trips.
     cut = cut_after_last_trip(now);
     note_lag_of_last_trip();

@@ -10,6 +10,9 @@
 /// of the wait counts as `timeout_s`. So does the time for which a message or an idle miner waits behind a partition or
 /// an outage of the hub. Jitter, other retransmissions, and all retransmissions in a tree or ring count as part of the
 /// transfer.
+///
+/// The traffic of a service decides how long its round is, so that round has no critical path. Its chunks and checks
+/// count as `queue_s`.
 #pragma once
 
 #include "stakemine/network/availability.hpp"
@@ -57,6 +60,10 @@ class CriticalPath {
   void allow_several_trips();
   /// A trip has ended. This adds the times of the coordinator's queue and of threads.
   void add_round_trip(const RoundTrip& trip) {
+    if (is_service_) {
+      forget_trip(trip);
+      return;
+    }
     if (!trip.has_arrived) failures_.push_back({trip.shards, trip.ended});
     complete(trips_.add(trip));
   }
@@ -89,8 +96,12 @@ class CriticalPath {
   [[nodiscard]] QueueTimes* queue() const;
   /// Adds the trip's waits for a thread and in the coordinator's queue to its times.
   void complete(RoundTrip& trip);
+  /// Frees what the coordinator's queue has kept for the trip.
+  void forget_trip(const RoundTrip& trip) const;
+  /// Returns when the wait for a target ends by its goodbye, or by a deadline of its own; else kNever.
+  [[nodiscard]] VirtualTime given_up_at(const RoundState& round, std::size_t target) const;
   /// Returns the index of the target whose response is on the critical path of the request.
-  [[nodiscard]] std::size_t awaited_target(const Request& request, const engine::Responses& responses,
+  [[nodiscard]] std::size_t awaited_target(const RoundState& round, const engine::Responses& responses,
                                            VirtualTime now) const;
   /// Returns how long after all others the target has responded, counting no time after `now`. It is negative if
   /// another target was later; the tally ignores such a lag.
@@ -115,6 +126,7 @@ class CriticalPath {
   void count_exchange_time(Duration time);
 
   const RunParts& parts_;
+  bool is_service_;
   // A copy of the nodes' availability, for looking back at a chain of chunks. The original has moved on in time, and
   // would replay all outages to go back.
   std::optional<network::Availability> outages_;

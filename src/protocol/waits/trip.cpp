@@ -200,7 +200,11 @@ void RoundTripDivider::add_until(VirtualTime until) {
     cut_ = cut.entry;
   }
 
-  // Add the way to the miner, its work, and the way back.
+  // Add the miner's set-up, the way to it, its work, and the way back.
+  if (parts_.miner_setups) {
+    const VirtualTime released = parts_.miner_setups->hold_at(trip_.miner, trip_.sent).until;
+    tally_.extend_for_setup(trip_.miner, std::min(released, limit_));
+  }
   extend(WaitKind::queue, trip_.departed);
   const bool has_reached_miner = add_message(network::Direction::to_node);
   if (has_reached_miner) {

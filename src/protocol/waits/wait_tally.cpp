@@ -13,7 +13,7 @@ void WaitTally::begin(VirtualTime now) {
   purpose_ = WorkPurpose::work;
   shares_.clear();
   links_.clear();
-  absent_ = longest_timeout_ = retries_ = {};
+  absent_ = longest_timeout_ = retries_ = setups_ = {};
   uploads_ = fetches_ = exchanges_ = {};
 }
 
@@ -54,6 +54,14 @@ void WaitTally::add_share(const Share& share) {
 void WaitTally::extend_without_miners(VirtualTime until) {
   if (until > covered_) absent_ += until - covered_;
   extend({WaitKind::queue, until});
+}
+
+void WaitTally::extend_for_setup(MinerIndex miner, VirtualTime until) {
+  if (until <= covered_) return;
+  const Duration time = until - covered_;
+  covered_ = until;
+  setups_ += time;
+  add_share({.cause = {WaitKind::download, miner, WorkPurpose::setup}, .time = time});
 }
 
 void WaitTally::extend_on_link(std::string link, VirtualTime until) {
@@ -130,6 +138,7 @@ RoundWaits WaitTally::finish(double factor) {
   fill_parts(factor);
   waits_.absent_s = factor * seconds(absent_);
   waits_.retry_s = factor * seconds(retries_);
+  waits_.setup_s = factor * seconds(setups_);
   waits_.fetch_s = factor * seconds(fetches_);
   waits_.exchange_s = factor * seconds(exchanges_);
   const auto fullest = std::ranges::max_element(links_, {}, time_of);

@@ -36,6 +36,8 @@ class WaitTally {
   void extend(const Stretch& stretch);
   /// The same for a time in which no miner can take work.
   void extend_without_miners(VirtualTime until);
+  /// The same for the set-up of a miner, which counts as a download.
+  void extend_for_setup(MinerIndex miner, VirtualTime until);
   /// The same for the time that other transfers add on this link.
   void extend_on_link(std::string link, VirtualTime until);
   /// Blames this link for some of the time that extend() adds as `shared_link`.
@@ -86,7 +88,7 @@ class WaitTally {
   std::vector<WaitShare> merged_;
   std::vector<std::pair<std::string, Duration>> links_;  // the name of each link, and the delay that it has caused
   std::map<MinerIndex, Duration> lags_;
-  Duration absent_{}, longest_timeout_{}, retries_{};
+  Duration absent_{}, longest_timeout_{}, retries_{}, setups_{};
   Duration uploads_{}, fetches_{}, exchanges_{};
 };
 

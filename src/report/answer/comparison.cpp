@@ -7,6 +7,7 @@
 
 #include "experiment/config/stop_condition.hpp"
 #include "experiment/summary/chance_faults.hpp"
+#include "experiment/summary/service_paths.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/key_columns.hpp"
@@ -108,9 +109,15 @@ study::ProblemSize problem_size_of_runs(const std::vector<StoredRun>& runs) {
   return study::problem_size_of(paths);
 }
 
+bool are_services(const std::vector<StoredRun>& runs) {
+  return std::ranges::all_of(runs, [](const StoredRun& run) { return run.result.summary.response_time.has_value(); });
+}
+
 // Returns the path of the figure by which the times of these runs can be compared. That is the whole time if all runs
 // work towards a stop, the round time if their rounds have the same job, and otherwise the useful work per second.
+// Services are compared by their response times.
 std::string figure_of_equal_work(const std::vector<StoredRun>& runs) {
+  if (are_services(runs)) return experiment::kP95ResponsePath;
   if (race_to_target(runs) || std::ranges::all_of(runs, reaches_stop)) return "virtual_time_s";
   if (problem_size_of_runs(runs) == study::ProblemSize::fixed) return "round_s";
   const bool counts_flop =
@@ -128,8 +135,9 @@ std::string figure_of_equal_work(const std::vector<StoredRun>& runs) {
 }
 
 // Also gives the figures that the folders of early releases lack. \param path from figure_of_equal_work().
-double speed_of_run(const StoredRun& run, std::string_view path) {
+std::optional<double> speed_of_run(const StoredRun& run, std::string_view path) {
   if (const std::optional<double> stored = JudgedRun{run.result}.number(path)) return *stored;
+  if (path == experiment::kP95ResponsePath) return std::nullopt;  // It falls among lost requests.
   const study::RunWork work = study::work_of(run.result.summary);
   const double time_s = run.result.summary.virtual_time_s;
   if (path == "round_s") return time_s / std::max(1.0, work.rounds);
@@ -357,14 +365,14 @@ Findings findings_of(const std::vector<StoredRun>& runs, const std::vector<std::
       return mean.empty() ? mean : mean += with_currency("", "cost/total", runs[group.front()].result.summary.currency);
     });
   std::vector<std::optional<double>> ratios;
-  const std::vector<double> first_s = key_values(rows.front(), "round_s");
+  const char* const time = are_services(runs) ? experiment::kP95ResponsePath : "round_s";
+  const std::vector<double> first_s = key_values(rows.front(), time);
   for (const RowRuns& row : rows) {
-    const std::vector<double> own_s = key_values(row, "round_s");
-    ratios.push_back(own_s.empty() || first_s.empty()
-                         ? std::nullopt
-                         : std::optional{statistics::mean(own_s) / statistics::mean(first_s)});
+    const std::vector<double> own_s = key_values(row, time);
+    const double ratio = own_s.empty() || first_s.empty() ? NAN : statistics::mean(own_s) / statistics::mean(first_s);
+    ratios.push_back(std::isnan(ratio) ? std::nullopt : std::optional{ratio});
   }
-  if (!race_to_target(runs)) table.add_ratios(figure_of("round_s").label, "ratio to first", ratios);
+  if (!race_to_target(runs)) table.add_ratios(figure_of(time).label, "ratio to first", ratios);
   add_differing_columns(runs, groups, table);
   table.add_column("folder", std::move(folders));
   Findings findings{plural(runs.size(), "run") +

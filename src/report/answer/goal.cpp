@@ -12,6 +12,7 @@
 #include "network/regions.hpp"
 #include "report/answer/choice.hpp"
 #include "report/store/work_metric_path.hpp"
+#include "tasks/arrival_times.hpp"
 
 #include <algorithm>
 #include <array>
@@ -41,7 +42,7 @@ bool simulates_links(const ExperimentConfig& config) {
 constexpr const char* kNeedsModel = R"(needs a task that learns; choose the task "learning", or a figure such as )"
                                     R"("round_s" or "lost_share")";
 
-constexpr std::array<FigureNeed, 21> kFigureNeeds{{
+constexpr std::array<FigureNeed, 22> kFigureNeeds{{
     {"cost", [](const ExperimentConfig& c) { return c.prices.has_value(); },
      R"(needs prices; add a section such as "prices": {"server_hour": 2} to the network)"},
     {"cost", simulates_links, R"(needs simulated links; set /runtime/clock to "virtual")"},
@@ -51,6 +52,8 @@ constexpr std::array<FigureNeed, 21> kFigureNeeds{{
     {"coordinator", [](const ExperimentConfig& c) { return c.protocol.message_time_s.has_value(); },
      "needs /protocol/message_time"},
     {"dispatch", [](const ExperimentConfig& c) { return c.protocol.dispatch.has_value(); }, "needs /protocol/dispatch"},
+    {"response_time", [](const ExperimentConfig& c) { return tasks::arrivals_of(c.task) != nullptr; },
+     R"(needs a service; add "arrivals": {"rate": "8/s"} to the task "synthetic")"},
     {"regions", [](const ExperimentConfig& c) { return c.network.options_as<network::Regions::Options>() != nullptr; },
      R"(needs regions; set /network/type to "regions")"},
     {"faults",

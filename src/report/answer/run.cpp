@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "experiment/summary/service_paths.hpp"
 #include "incentive/token.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
@@ -59,6 +60,9 @@ Clause note_of_key_figure(const JudgedRun& run, const std::string& path) {
   if (path == "cost/total") return say("{} a round", run.at("cost/per_round"));
   if (path == "privacy/group_epsilon") return say("for up to {} rows", run.at("privacy/group_rows"));
   if (path == "privacy/epsilon") return note_of_epsilon(run);
+  if (path == experiment::kMedianResponsePath && run.number("response_time/mean_s"))
+    return say("mean {}", run.at("response_time/mean_s"));
+  if (path == experiment::kUtilisationPath) return say("busiest miner {}", run.at("response_time/max_utilisation"));
   if (path == "round_s") {
     if (run.is_asynchronous()) return "asynchronous, " + updates_of_round(run);
     const Clause longest = run.at("longest_round_s");
@@ -80,10 +84,12 @@ Clause add_key_rows(const JudgedRun& run, const RowRuns& row, Findings& findings
   std::vector<Clause> figures;
   const std::vector<std::string> paths = key_paths({&row, 1});
   for (const std::string& path : paths) {
+    if (path == "round_s" && run.summary.response_time) continue;  // The traffic decides it.
     const bool counts_shards = path == "lost_share" && std::ranges::count(paths, "lost_work_share") > 0;
     const std::string label = counts_shards ? kLostShardsLabel : figure_of(path).label;
     const std::string_view topic = experiment::topic_of_key_figure(path);
-    Clause value = run.at(path).empty() ? "not finite" : run.at(path);
+    Clause value = run.at(path);
+    if (value.empty()) value = path.starts_with("response_time/") ? "no answer" : "not finite";
     value.text = with_currency(value.text, path, run.summary.currency);
     findings.add_card(topic, label, value, note_of_key_figure(run, path));
     figures.push_back(say("{} {}", figures.empty() ? capitalised(label) : label, value));

@@ -102,10 +102,31 @@ void add_wait_rows(const JudgedRun& run, const experiment::WaitReport& waits, Fi
                    cause_words(*cause, run.result.miners), times_of_miners(run, *cause, "waits/slowest/cause")));
 }
 
+std::string busiest_part_words(const experiment::OfferedLoad& load, const experiment::MinerTable& miners) {
+  if (load.part == "links")
+    return load.has_miner ? "the link of " + miner_words(miners, load.miner) : "the miners' links";
+  if (load.part == "round_trips") return "the miners, with their round trips";
+  if (load.has_miner) return miner_words(miners, load.miner);
+  return load.part == "hub_link" ? "the coordinator's link" : "the " + config::shown_text(load.part);
+}
+
+void add_service_rows(const JudgedRun& run, const experiment::ServiceReport& service, Findings& findings) {
+  findings.add("waiting", FindingRank::line, say("{} of the response time", run.at("response_time/waiting_share")));
+  const std::string percent = fmt::format("{:.0f} %", 100 * service.load.factor);
+  findings.add("load", FindingRank::line,
+               say("{} of the capacity of {}", run.at("response_time/load/factor", percent),
+                   busiest_part_words(service.load, run.result.miners)),
+               "offered load");
+  Clause requests = run.at("response_time/requests");
+  if (service.lost_requests > 0) requests += say(", of which {} lost", run.at("response_time/lost_requests"));
+  findings.add("requests", FindingRank::line, requests);
+}
+
 void add_time_rows(const JudgedRun& run, Findings& findings) {
   using enum FindingRank;
   const experiment::Summary& summary = run.summary;
-  const FindingRank of_time = line_if(!run.has_model() && !run.is_about_pay());
+  const FindingRank of_time = line_if(!run.has_model() && !run.is_about_pay() && !summary.response_time);
+  if (summary.response_time) add_service_rows(run, *summary.response_time, findings);
   if (summary.waits) add_wait_rows(run, *summary.waits, findings);
   findings.add("time", of_time, run.at("parallel_efficiency"), "parallel efficiency");
   if (const auto& lost = summary.imbalance; lost && lost->mismatch + lost->rounding > 0)
@@ -122,10 +143,10 @@ void add_time_rows(const JudgedRun& run, Findings& findings) {
       "faults", line,
       run.labelled("faults/", {}, {"incomplete_rounds", "reassigned_shards", "retransmissions", "duplicates"}));
   findings.add("coordinator", line, run.labelled("", {}, {"coordinator/utilisation", "waits/deepest_queue"}));
-  findings.add("dispatch", line,
+  findings.add("dispatch", line_if(!summary.response_time),
                run.labelled("dispatch/", {"chunks", "stolen_shards", "work_moved", "pay_moved"}, {"backup_shards"}));
   if (summary.lengths)
-    findings.add("lengths", line,
+    findings.add("lengths", line_if(!summary.response_time),
                  say("{} on the fastest core (shard {})", run.at("lengths/longest_s"), run.at("lengths/longest_shard")),
                  "longest shard");
   findings.add("tree", line, run.labelled("tree/", {"aggregators", "levels"}));

@@ -8,6 +8,7 @@
 #include "report/answer/key_columns.hpp"
 #include "report/answer/scale_curve.hpp"
 #include "report/answer/scale_decision.hpp"
+#include "report/answer/service_scale.hpp"
 #include "report/store/advice.hpp"
 #include "report/store/result_figures.hpp"
 #include "report/text/judgement_words.hpp"
@@ -237,6 +238,7 @@ std::string measured_on(const study::LimitGain& gain) {
 }
 
 Findings with_advice(const ScaleReport& report, Findings findings, const std::string& folder) {
+  if (report.is_service) add_service_decision(report, folder, findings);
   if (!report.seeks_advice || report.is_in_real_time) return findings;
   findings.add_warning("noise", noise_warning(report));
   if (report.search.decision != nullptr) add_best_curve(report, findings);

@@ -4,6 +4,7 @@
 #include "experiment/summary/key_figures.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/long_run_words.hpp"
+#include "report/answer/service_scale.hpp"
 #include "report/answer/wait_words.hpp"
 #include "report/store/result_figures.hpp"
 #include "report/text/judgement_words.hpp"
@@ -56,22 +57,6 @@ bool queues_on_link(const ScaleSize& size) {
 
 bool sometimes_reaches_target(const ScaleSize& size) {
   return size.mean(kTargetColumn) && !size.always_reaches_target();
-}
-
-Clause mean_of_size(const ScaleSize& size, const std::string& column) {
-  const std::string path = path_of_scale_column(column);
-  const study::MeasureSummary values = size.summary(column);
-  if (column == kTargetColumn && sometimes_reaches_target(size))
-    return say("{} ({} of {} seeds)",
-               in_time_unit(number_cell(path, size.time_per_success_s()), size.time_unit(column)),
-               format_count(values.count), format_count(size.runs()));
-  if (values.count == 0 || values.count < size.runs())
-    return mean_text(path, std::vector<study::Observation>(values.count, {values.mean}), size.runs());
-  const config::Value row = config::Value::make_object({{"nodes", std::to_string(size.nodes())}, {"measure", column}});
-  Clause mean = number_cell(path, values.mean, values.student);
-  if (column == kRoundColumn || column == kTargetColumn) mean = in_time_unit(mean, size.time_unit(column));
-  mean.figures = {figure_in_table("summary.csv", "estimate", row, values.mean, mean.text)};
-  return mean;
 }
 
 // All sizes get the unit of the highest throughput among them.
@@ -372,6 +357,22 @@ void add_warm_up(const ScaleReport& report, const ScaleSizes& sizes, Findings& f
 
 }  // namespace
 
+Clause mean_of_size(const ScaleSize& size, const std::string& column) {
+  const std::string path = path_of_scale_column(column);
+  const study::MeasureSummary values = size.summary(column);
+  if (column == kTargetColumn && sometimes_reaches_target(size))
+    return say("{} ({} of {} seeds)",
+               in_time_unit(number_cell(path, size.time_per_success_s()), size.time_unit(column)),
+               format_count(values.count), format_count(size.runs()));
+  if (values.count == 0 || values.count < size.runs())
+    return mean_text(path, std::vector<study::Observation>(values.count, {values.mean}), size.runs());
+  const config::Value row = config::Value::make_object({{"nodes", std::to_string(size.nodes())}, {"measure", column}});
+  Clause mean = number_cell(path, values.mean, values.student);
+  if (column == kRoundColumn || column == kTargetColumn) mean = in_time_unit(mean, size.time_unit(column));
+  mean.figures = {figure_in_table("summary.csv", "estimate", row, values.mean, mean.text)};
+  return mean;
+}
+
 std::string target_words(const ScaleReport& report) {
   constexpr std::array<std::string_view, 4> kSigns{"<", "<=", ">=", ">"};
   const config::Condition target = report.target.value_or(config::Condition{});
@@ -400,6 +401,7 @@ std::string decided_time(const ScaleReport& report, double time_s) {
 
 Findings curve_findings(const ScaleReport& report, CurveStage stage) {
   using enum FindingRank;
+  if (report.is_service) return service_curve_findings(report);
   const ScaleSizes sizes = sizes_where(all_sizes(report), [](const ScaleSize& size) { return size.runs() > 0; });
   Findings findings{title_of_curve(report, sizes)};
   findings.add(curve_table(report));
@@ -441,6 +443,7 @@ Findings curve_findings(const ScaleReport& report, CurveStage stage) {
 
 Findings long_run_findings(const ScaleReport& report) {
   Findings findings;
+  if (report.is_service) return findings;
   const ScaleSizes sizes = sizes_where(all_sizes(report), [](const ScaleSize& size) { return size.runs() > 0; });
   if (!sizes.empty()) add_warm_up(report, sizes, findings);
   if (report.search.decision != nullptr) return findings;

@@ -23,6 +23,8 @@ namespace stakemine::report {
 /// The name of ScaleReport::quality in a sentence, such as "accuracy".
 [[nodiscard]] std::string quality_label(const ScaleReport& report);
 
+/// Writes the mean of a column over the runs of a size, with its interval.
+[[nodiscard]] Clause mean_of_size(const ScaleSize& size, const std::string& column);
 /// Writes the time of a round in the unit that the table of the sizes has for it.
 [[nodiscard]] Clause round_time_cell(const ScaleReport& report, double time_s);
 /// Does the same for the time by which the study decides: that to its target, or else that of a round.

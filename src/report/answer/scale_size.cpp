@@ -92,7 +92,7 @@ study::Estimator estimator_of_scale_column(const std::string& column) {
   study::Estimator estimator = study::estimator_of(path_of_scale_column(column));
   if (std::ranges::count(study::kScaleMeasures, column) + std::ranges::count(study::kProbeWaitColumns, column) > 0 ||
       column == "rounds_to_target" || column == "wait_retry_s" || column == "wait_fetch_s" ||
-      column == "wait_exchange_s")
+      column == "wait_exchange_s" || column == "wait_setup_s")
     estimator.range.low = 0;
   return estimator;
 }

@@ -22,7 +22,7 @@ struct WordsOfCause {
   std::string_view name, alone, with_miner;
   std::string_view example = "that of {}";  // follows "such as"
 };
-constexpr std::array<WordsOfCause, 29> kWordsOfCauses{{
+constexpr std::array<WordsOfCause, 30> kWordsOfCauses{{
     {"computing", "computing", "the computing of {}"},
     {"retry", "work that restarts after a failure", ""},
     {"straggler", "the computing of stragglers", "the computing of {}"},
@@ -33,6 +33,7 @@ constexpr std::array<WordsOfCause, 29> kWordsOfCauses{{
     {"messages", "downloads and uploads", "the download and upload of {}"},
     {"large_transfer", "large downloads and uploads", "the download and upload of {}"},
     {"slow_link", "slow links", "the slow link of {}"},
+    {"setup", "the set-up of miners", "the set-up of {}"},
     {"exchange", "the exchange among the miners", ""},
     {"pause", "pauses", "a pause of {}"},
     {"crash", "miners that are down", "{} while it is down", "{}"},
@@ -101,7 +102,8 @@ std::string cause_words(const WaitCause& cause, const experiment::RunResult& res
 }
 
 std::vector<Activity> critical_path(const std::function<double(const std::string& column)>& waited_s) {
-  std::vector<Activity> activities{{"download", "download_s"},
+  std::vector<Activity> activities{{"set-up", "setup_s"},
+                                   {"download", "download_s"},
                                    {"computing", "compute_s"},
                                    {"retries", "retry_s"},
                                    {"upload", "upload_s"},
@@ -119,6 +121,7 @@ std::vector<Activity> critical_path(const std::function<double(const std::string
   for (Activity& activity : activities) {
     activity.share = waited_s(activity.column);
     if (activity.column == "shared_link_s") activity.share -= waited_s("hub_s");
+    if (activity.column == "download_s") activity.share -= waited_s("setup_s");
     if (activity.column == "compute_s") activity.share -= waited_s("retry_s");
     if (activity.column == "upload_s") activity.share -= waited_s("fetch_s") + waited_s("exchange_s");
     if (activity.column == "queue_s") activity.share -= waited_s("absent_s");

@@ -17,7 +17,8 @@ function writerOfMeasure(measure) {
   if (unit) return (time) => `${significant(time / unit)} ${kNamesOfTimeUnits[unit]}`;
   if (measure.endsWith('_s')) return duration;
   if (measure === 'useful_flop_rate') return (rate) => withPrefix(rate, 'flop/s');
-  return ['parallel_efficiency', 'test_accuracy', 'lost_share'].includes(measure) ? finePercent : (y) => significant(y);
+  const shares = ['parallel_efficiency', 'test_accuracy', 'lost_share', 'response_time/utilisation'];
+  return shares.includes(measure) ? finePercent : (y) => significant(y);
 }
 
 function addNodeChart(id, {title, gist, measure, series, key = series}) {

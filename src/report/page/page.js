@@ -116,6 +116,8 @@ const kContents = [
   ['learning', () => !hasCurve('test_auc') && hasCurve('test_accuracy'), () => addCurve('Accuracy on test rows', 'test_accuracy', writeAccuracy, Math.max, 'best')],
   ['learning', () => hasCurve('train_loss'), () => addCurve('Training loss', 'train_loss', (x) => significant(x), Math.min, 'lowest')],
   ['learning', () => hasCurve('test_accuracy') || hasCurve('train_loss'), addAxisSwitch],
+  ['service', () => summary.response_time?.quantiles_s.length > 0, addResponseTimes],
+  ['service', () => summary.response_time?.backlog.length > 0, addBacklog],
   ['lanes', hasLanes, addLanes],
   ['own-work', () => data.work_metrics?.length > 0, addWorkMetrics],
   ['privacy', () => summary.privacy, () => addPrivacyCharts(summary.privacy)],

@@ -67,7 +67,7 @@ function arrangeRunPage() {
   const top = byId('cards').parentNode, result = byId('tables');
   top.append(...result.querySelectorAll(':scope > .notice'));
   if (!summary.interrupted) result.lastChild.before(Object.assign(byId('story'), {className: 'small'}));
-  const first = [byId('learning'), byId('lanes'), ...sections]
+  const first = [byId('learning'), byId('service'), byId('lanes'), ...sections]
       .find((section) => section.querySelector('figure, .chart-values'));
   first?.classList.add('first');
   top.after(first ?? '', element('section', {}, element('h2', {}, 'The run in figures'), result));

@@ -155,6 +155,29 @@ function idealSpeedUp() {
   return {name: 'ideal: total computing power', points: speedUps.map(({x, y}) => ({x, y: y / efficiencyAt(x)}))};
 }
 
+function addService() {
+  const id = addPart('network', 'The simulated service');
+  const isKnown = (measure, i) => network[measure].count[i] === network.round_time_s.count[i];
+  const series = [['p50', 'good'], ['p95', 'run'], ['p99', 'bad']].map(([name, colour]) => {
+    const measure = `response_time/${name}_s`;
+    return {name, colour, points: ofNetwork(measure).map((point, i) => (isKnown(measure, i) ? point : {x: point.x, y: null}))};
+  });
+  if (known(series[0].points).length) {
+    addNodeChart(id, {title: 'Response time', measure: 'response_time/p95_s', series,
+      gist: 'The bars are 95 % intervals over the seeds. An overloaded size has no steady response time.'});
+  }
+  addNodeChart(id, {title: 'Utilisation', measure: 'response_time/utilisation', gist: 'The share of the time in which the miners’ cores computed.',
+    series: [{name: 'utilisation', colour: 'run', points: ofNetwork('response_time/utilisation')}]});
+  addMetrics(id);
+}
+
+function addMetrics(id) {
+  for (const {measure, label} of data.metrics ?? []) {
+    const points = ofNetwork(measure);
+    if (known(points).length) addNodeChart(id, {title: capitalised(label), measure, gist: 'The bars are 95 % intervals over the seeds.', series: [{name: label, colour: 'run', points}]});
+  }
+}
+
 function addNetwork() {
   const id = addPart('network', data.decision ? 'The simulated network, as written' : 'The simulated network', data.kind_text + (data.is_in_real_time && simulator.length > 1 ? ` Threads of these runs: ${simulator[0].threads}.` : ''));
   addLearning(id);
@@ -170,10 +193,7 @@ function addNetwork() {
   const times = known(withLosses('round_time_s'));
   addNodeChart(id, {title: 'Round time', measure: 'round_time_s', series: [{name: 'duration', colour: 'run', points: withLosses('round_time_s')}],
     gist: `${withLoss(roundTime(times[0].y), times[0].loss)} with ${nodeCount(times[0].x)}, ${withLoss(roundTime(times.at(-1).y), times.at(-1).loss)} with ${nodeCount(times.at(-1).x)}, in ${data.is_in_real_time ? 'real' : 'simulated'} time.${lossNote(times)}`});
-  for (const {measure, label} of data.metrics ?? []) {
-    const points = ofNetwork(measure);
-    if (known(points).length) addNodeChart(id, {title: capitalised(label), measure, gist: 'The bars are 95 % intervals over the seeds.', series: [{name: label, colour: 'run', points}]});
-  }
+  addMetrics(id);
   if (data.is_in_real_time) return;  // Only virtual time tells the parts of a round apart.
   const causes = addPart('causes', data.decision ? 'Where the time goes, as written' : 'Where the time goes');
   addParts(causes);
@@ -286,7 +306,7 @@ if (data.decision) drawParts(addDecision, () => byId('cards').parentNode.after(b
 if (onFewestThreads) drawParts(compareThreads);
 drawParts(addLimits);
 if (known(ofNetwork('round_time_s')).length) {
-  drawParts(addNetwork);
+  drawParts(data.is_service ? addService : addNetwork);
   if (!data.decision) drawParts(() => showBelowAnswer(byId('network')));
   drawParts(addSimulator);
 }

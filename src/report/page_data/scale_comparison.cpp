@@ -136,15 +136,17 @@ Findings findings_of_curves(std::vector<StoredCurves>& studies, const std::vecto
     if (column != "speed_up" && !is_absent_everywhere(studies, column))  // Each study has its own median miner.
       table.add_column(label_of_scale_column(column), rows,
                        [&](const auto& row) { return mean_on_curve(column, studies[row.second][column], row.first); });
+  const bool has_services = !is_absent_everywhere(studies, experiment::kP95ResponsePath);
+  const std::string time = has_services ? experiment::kP95ResponsePath : "round_time_s";
   const auto ratio = [&](std::uint64_t nodes, std::size_t study) -> std::optional<double> {
-    const StoredCurve &first = studies.front()["round_time_s"], &curve = studies[study]["round_time_s"];
-    if (!first.contains(nodes) || first.at(nodes).mean <= 0) return std::nullopt;
+    const StoredCurve &first = studies.front()[time], &curve = studies[study][time];
+    if (!first.contains(nodes) || !curve.contains(nodes) || first.at(nodes).mean <= 0) return std::nullopt;
     return curve.at(nodes).mean / first.at(nodes).mean;
   };
   std::vector<std::optional<double>> ratios;
   ratios.reserve(rows.size());
   for (const auto& [nodes, study] : rows) ratios.push_back(ratio(nodes, study));
-  table.add_ratios(figure_of("round_s").label, "ratio to first", ratios);
+  table.add_ratios(label_of_scale_column(time), "ratio to first", ratios);
   Findings findings{fmt::format("{} scaling studies (mean ± 95 % CI over the seeds of each)", studies.size())};
   findings.add(std::move(table));
   findings.add(table_of_settings(names, folders));
@@ -153,13 +155,13 @@ Findings findings_of_curves(std::vector<StoredCurves>& studies, const std::vecto
   for (const auto& [nodes, first] : studies.front()["round_time_s"]) {
     std::vector<Clause> times;
     for (std::size_t index = 0; rows.contains({nodes, index}); ++index) {
-      times.push_back(
-          say("{} in `{}`", mean_on_curve("round_time_s", studies[index]["round_time_s"], nodes), names[index]));
+      times.push_back(say("{} in `{}`", mean_on_curve(time, studies[index][time], nodes), names[index]));
       if (const auto factor = ratio(nodes, index); factor && index > 0)
         times[index] += " (" + factor_text(*factor) + ")";
     }
     if (times.size() == studies.size())
-      verdict = say("Round time at {}: {}.", plural(nodes, "node"), list_clauses(times, "and"));
+      verdict = say("{} at {}: {}.", has_services ? "The p95" : "Round time", plural(nodes, "node"),
+                    list_clauses(times, "and"));
   }
   findings.add("curve", FindingRank::answer, verdict);
   return findings;

@@ -144,6 +144,7 @@ void render_scale_page(std::ostream& out, const ScaleReport& report, std::string
     write_page_findings(json, findings_of(report));
     members.count("rounds", report.rounds);
     members.count("seed", report.seed);
+    if (report.is_service) members.flag("is_service", true);
     members.object("time_units", [&] {
       for (const char* measure : {"round_time_s", "time_to_target_s"})
         members.number(measure, ScaleSize{report.network, 0}.time_unit(measure));

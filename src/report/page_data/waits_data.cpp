@@ -48,6 +48,7 @@ void write_waits_data(config::JsonWriter& json, const experiment::RunResult& res
     of_slowest.parts.at(kind).time_s = slowest.times_s.at(kind);
   of_slowest.fetch_s = slowest.fetch_s;
   of_slowest.exchange_s = slowest.exchange_s;
+  of_slowest.setup_s = slowest.setup_s;
 
   PageMembers members{json};
   members.object("waits", [&] {
@@ -68,6 +69,7 @@ void write_waits_data(config::JsonWriter& json, const experiment::RunResult& res
       for (std::size_t kind = 0; kind < waits.parts.size(); ++kind)
         if (const double time_s = waits.parts.at(kind).time_s; time_s > 0)
           members.number(protocol::kWaitColumns.at(kind), time_s);
+      if (waits.setup_s > 0) members.number("setup_s", waits.setup_s);
       if (waits.fetch_s > 0) members.number("fetch_s", waits.fetch_s);
       if (waits.exchange_s > 0) members.number("exchange_s", waits.exchange_s);
     });

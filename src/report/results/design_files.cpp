@@ -76,7 +76,8 @@ std::string set_aside(const StudyDirectory& directory, const std::string& name, 
 }
 
 std::string_view why_answer_is_replaced(const study::ScaleStudy& study, const study::LimitSearch& search) {
-  if (!study.options().seeks_advice) return "without advice, the study decides nothing; the earlier answer";
+  const bool can_decide = study.options().seeks_advice || search.decided.has_value();
+  if (!can_decide) return "without advice, the study decides nothing; the earlier answer";
   if (!search.is_complete()) return "the new search is not finished; the earlier answer";
   return "the options of this command give another answer; the earlier answer";
 }

@@ -15,12 +15,14 @@
 #include "report/answer/findings_of.hpp"
 #include "report/answer/missed_faults.hpp"
 #include "report/answer/scale_curve.hpp"
+#include "report/answer/service_scale.hpp"
 #include "report/page_data/scale_page.hpp"
 #include "report/results/conclusions.hpp"
 #include "report/results/searched_scale.hpp"
 #include "report/store/csv_writer.hpp"
 #include "report/text/wording.hpp"
 #include "study/runs/scale_record.hpp"
+#include "tasks/arrival_times.hpp"
 #include "tasks/own/own_work_task.hpp"
 
 #include <algorithm>
@@ -89,7 +91,7 @@ std::vector<std::string> columns_of_scale(const ScaleStudy& study, const std::ve
       if (paths.insert(figure.path).second) names.push_back(figure.path);
   for (const std::string& name : study.options().metrics)
     if (std::ranges::count(names, name) == 0) names.push_back(name);
-  for (const char* name : {"wait_retry_s", "coordinator/utilisation", "wait_fetch_s", "wait_exchange_s"}) {
+  for (const char* name : {"wait_retry_s", "coordinator/utilisation", "wait_fetch_s", "wait_exchange_s", "wait_setup_s"}) {
     const auto has_it = [&](const TrialRecord& record) { return study::scale_figure(record, name) > 0.0; };
     if (std::ranges::count(names, name) == 0 && std::ranges::any_of(records, has_it)) names.emplace_back(name);
   }
@@ -286,7 +288,8 @@ ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> 
   report.metrics = study.options().metrics;
   report.assumed_values = experiment::assumed_values_of_limits(study.base());
   report.fits = study::fit_scale(study, records);
-  report.search = std::move(search);
+  report.is_service = tasks::arrivals_of(study.base().task) != nullptr;
+  if (!report.is_service) report.search = std::move(search);
   const bool is_only_grid = study::is_finished_grid(study, records);
   std::erase_if(records, [&](const TrialRecord& record) { return record.trial >= study.trial_count(); });
   // A search chooses among the trials that follow the grid.
@@ -320,6 +323,7 @@ ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> 
   for (std::size_t place = 0; report.is_in_real_time && place < study.threads().size(); ++place)
     report.network_by_threads.push_back(network_result(study, records, place));
   report.simulator = simulator_result(study, std::move(records));
+  if (report.is_service) report.search.decided = decide_on_service(report);
   return report;
 }
 

@@ -12,6 +12,7 @@
 #include "report/store/members_io.hpp"
 #include "report/store/money_members.hpp"
 #include "report/store/own_work_members.hpp"
+#include "report/store/service_members.hpp"
 #include "report/store/test_rows_members.hpp"
 #include "report/store/tree_members.hpp"
 #include "report/store/wait_members.hpp"
@@ -442,6 +443,7 @@ void members_of(Io& io, typename Io::template Of<experiment::Summary>& summary) 
   io("useful_flop", summary.useful_flop);
   io("lost_work_share", summary.lost_work_share);
   io("waits", summary.waits);
+  io("response_time", summary.response_time);
 }
 
 template <class Io>

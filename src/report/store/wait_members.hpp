@@ -43,6 +43,7 @@ void members_of(Io& io, typename Io::template Of<experiment::SlowestRound>& slow
   wait_times_of(io, slowest.times_s);
   io("fetch_s", slowest.fetch_s);
   io("exchange_s", slowest.exchange_s);
+  io("setup_s", slowest.setup_s);
   io("others_s", slowest.others_s);
   io("cause", slowest.cause);
 }
@@ -55,6 +56,7 @@ void members_of(Io& io, typename Io::template Of<experiment::WaitReport>& waits)
   io("hub_s", waits.hub_s);
   io("fetch_s", waits.fetch_s);
   io("exchange_s", waits.exchange_s);
+  io("setup_s", waits.setup_s);
   io("deepest_queue", waits.deepest_queue);
   io("causes", waits.causes);
   io("slowest", waits.slowest);

@@ -13,11 +13,12 @@
 
 namespace stakemine::report {
 
-LabelledWaits labelled_waits(const experiment::WaitTimes& times_s, double fetch_s, double exchange_s) {
+LabelledWaits labelled_waits(const experiment::WaitTimes& times_s, double fetch_s, double exchange_s, double setup_s) {
   using enum protocol::WaitKind;
   const auto time_s = [&](protocol::WaitKind kind) { return times_s.at(static_cast<std::size_t>(kind)); };
   return {{
-      {download, "download", time_s(download)},
+      {download, "set-up", setup_s},
+      {download, "download", time_s(download) - setup_s},
       {compute, "computing", time_s(compute)},
       {paused, "pause", time_s(paused)},
       {timeout, "timeout", time_s(timeout)},
@@ -34,7 +35,7 @@ LabelledWaits labelled_waits(const experiment::WaitTimes& times_s, double fetch_
 LabelledWaits labelled_waits(const protocol::RoundWaits& waits) {
   experiment::WaitTimes times_s{};
   std::ranges::transform(waits.parts, times_s.begin(), &protocol::WaitPart::time_s);
-  return labelled_waits(times_s, waits.fetch_s, waits.exchange_s);
+  return labelled_waits(times_s, waits.fetch_s, waits.exchange_s, waits.setup_s);
 }
 
 void write_waits_csv(std::ostream& out, const experiment::RunResult& result) {
@@ -45,7 +46,10 @@ void write_waits_csv(std::ostream& out, const experiment::RunResult& result) {
     csv.cell(protocol::kWaitColumns.at(kind));
     if (kind == kBeforeLink) csv.cell("link");
   }
-  csv.header({"deepest_queue", "fetch_s", "exchange_s"});
+  const bool has_setups = result.summary.waits && result.summary.waits->setup_s > 0;
+  for (const char* name : {"deepest_queue", "fetch_s", "exchange_s"}) csv.cell(name);
+  if (has_setups) csv.cell("setup_s");
+  csv.end_row();
   const auto write_row = [&](const protocol::RoundRecord& round) {
     const protocol::RoundWaits& waits = round.waits;
     csv.cell(round.round);
@@ -63,6 +67,7 @@ void write_waits_csv(std::ostream& out, const experiment::RunResult& result) {
     csv.cell(waits.deepest_queue);
     csv.cell(waits.fetch_s);
     csv.cell(waits.exchange_s);
+    if (has_setups) csv.cell(waits.setup_s);
     csv.end_row();
   };
   if (result.all_rounds) {
@@ -82,6 +87,7 @@ void read_waits_csv(const std::filesystem::path& directory,
   std::vector<std::size_t> times;
   for (const std::string_view name : protocol::kWaitColumns) times.push_back(reader.column_index(name));
   const bool has_exchanges = std::ranges::count(reader.header(), "exchange_s") > 0;  // Older tables lack them.
+  const bool has_setups = std::ranges::count(reader.header(), "setup_s") > 0;
   while (reader.next()) {
     protocol::RoundWaits waits{.shards = count_in_cell<std::uint64_t>(reader, shards),
                                .link = std::string{text_of_cell(reader.row()[link])},
@@ -93,6 +99,7 @@ void read_waits_csv(const std::filesystem::path& directory,
       waits.fetch_s = reader.number(reader.column_index("fetch_s"));
       waits.exchange_s = reader.number(reader.column_index("exchange_s"));
     }
+    if (has_setups) waits.setup_s = reader.number(reader.column_index("setup_s"));
     see(count_in_cell<Round>(reader, round), waits);
   }
 }

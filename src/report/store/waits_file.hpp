@@ -19,9 +19,10 @@ struct LabelledWait {
   std::string_view label;
   double time_s = 0;
 };
-using LabelledWaits = std::array<LabelledWait, protocol::kWaitColumns.size() + 2>;
+using LabelledWaits = std::array<LabelledWait, protocol::kWaitColumns.size() + 3>;
 /// The times in the order in which a round usually meets them, for tables and the trace. They add up to the whole.
-[[nodiscard]] LabelledWaits labelled_waits(const experiment::WaitTimes& times_s, double fetch_s, double exchange_s);
+[[nodiscard]] LabelledWaits labelled_waits(const experiment::WaitTimes& times_s, double fetch_s, double exchange_s,
+                                           double setup_s);
 [[nodiscard]] LabelledWaits labelled_waits(const protocol::RoundWaits& waits);
 
 /// Calls `see` for each row of the run's table, and not at all if it has none. \throws UserError if it is damaged.

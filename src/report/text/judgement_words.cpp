@@ -67,6 +67,8 @@ std::string_view outcome_words(Outcome outcome) {
       return "learned";
     case Outcome::completed:
       return "finished";
+    case Outcome::overloaded:
+      return "overloaded";
   }
   STAKEMINE_ASSERT(false, "all values of Outcome are handled");
 }

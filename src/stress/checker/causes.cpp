@@ -50,7 +50,7 @@ void check_causes(const CheckedRun& run, const LawCheck& law) {
   for (const HistoryRow& sum : run.sums) check_order(run, sum, law);
   for (const CheckedRound& round : run.rounds) {
     law.expect_between(round.virtual_time_s, round.began_s, kNoTime, "time goes forward", {.round = round.number});
-    for (std::size_t wait = 1; wait < round.waits.size(); ++wait)
+    for (std::size_t wait = 1; wait < round.waits.size() && !run.has_setups; ++wait)
       law.expect_between(round.waits[wait].sent_s, round.waits[wait - 1].ended_s, kNoTime,
                          "work is repeated after the wait for it has ended", {.round = round.number});
     // The history does not show the groups of gossip.

@@ -51,7 +51,8 @@ struct CheckedRound : RoundRow {
   double leader_may_fail_s = kNoTime;
   std::span<const HistoryRow> rows{};
   std::span<const Assignment> sums{};
-  std::vector<Wait> waits{};  ///< in the order of time; at most one if miners do not begin together
+  std::vector<Wait> waits{};         ///< in the order of time; at most one if miners do not begin together
+  std::vector<double> arrivals_s{};  ///< [shards] in a service; else empty
 };
 
 /// The properties of a config that decide which rules apply.
@@ -74,6 +75,7 @@ struct RunTraits {
   bool has_heartbeats = false, has_jitter = false, has_tcp = false;
   bool has_sums = false;  ///< updates are receipts; a ring of sums is not in the history, so `is_ring` is false
   bool notices_leave = false;
+  bool has_setups = false;  ///< the history does not show since when an assignment has waited for its miner's set-up
 };
 
 /// The tables must name only miners and rounds that exist. It cannot be copied, because its parts refer to each other.
@@ -169,6 +171,8 @@ void check_waits_for_sums(const CheckedRun& run, const LawCheck& law);
 void check_held_results(const CheckedRun& run, const LawCheck& law);
 void check_message_time(const CheckedRun& run, const LawCheck& law);
 void check_causes(const CheckedRun& run, const LawCheck& law);
+void check_arrivals(const CheckedRun& run, const LawCheck& law);
+void check_setups(const CheckedRun& run, const LawCheck& law);
 void check_capacity(const CheckedRun& run, const LawCheck& law);
 void check_links(const CheckedRun& run, const LawCheck& law);
 void check_leaders(const CheckedRun& run, const LawCheck& law);

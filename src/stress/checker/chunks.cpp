@@ -2,6 +2,8 @@
 // Law 4 for /protocol/dispatch: each chunk has its own wait, and is repeated no more often than the rules allow.
 #include "stress/checker/chunks.hpp"
 
+#include "protocol/dispatch/push_window.hpp"
+
 #include <tuple>
 #include <utility>
 
@@ -173,6 +175,7 @@ ChunkRound::ChunkRound(const CheckedRun& its_run, const CheckedRound& its_round)
           [this](const HistoryRow& row) { return was_taken(row) && row.arrived_s > round.waits.front().ended_s; }),
       first_work(round.waits.front().assignments),
       of_spans(spans.size()) {
+  if (!round.arrivals_s.empty() && !rules.steal && rules.prefetch == 0) rules.prefetch = protocol::kMaxPushedAhead;
   const protocol::ProtocolConfig& protocol = run.config.protocol;
   const double share = protocol.quorum.value_or(1 / (1 + protocol.over_provisioning));
   const double needed = std::ceil(share * static_cast<double>(round.shards) - 1e-9);
@@ -272,8 +275,10 @@ double check_repeated_chunks(const ChunkRound& chunks, const LawCheck& law) {
     if (fresh > 0) waiting_until_s = work->sent_s;
   }
   if (sent < chunks.round.shards) waiting_until_s = kNoTime;
-  law.expect_between(attempts.first_backup_s(), waiting_until_s, kNoTime, "backups begin when no shard waits",
-                     {.round = chunks.round.number});
+  const bool is_service = !chunks.round.arrivals_s.empty();  // Its queue may be empty before further requests arrive.
+  if (!is_service)
+    law.expect_between(attempts.first_backup_s(), waiting_until_s, kNoTime, "backups begin when no shard waits",
+                       {.round = chunks.round.number});
   return waiting_until_s;
 }
 

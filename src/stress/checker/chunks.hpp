@@ -66,6 +66,10 @@ struct ChunkRound {
   [[nodiscard]] std::size_t failures_in_a_row(std::uint32_t miner, double time_s) const;
   /// Whether the miner has failed so often that the coordinator may leave it without work for a while.
   [[nodiscard]] bool is_in_crash_loop(std::uint32_t miner, double time_s) const;
+  /// When the work's shard has arrived in a service, and else 0.
+  [[nodiscard]] double arrival_s(const Assignment& work) const {
+    return work.first_shard < round.arrivals_s.size() ? round.arrivals_s[work.first_shard] : 0;
+  }
   /// Whether the miner is known to belong to this round.
   [[nodiscard]] bool takes_part(std::uint32_t miner) const {
     return ends_of_miners.contains(miner) || always_may_work(run, miner);
@@ -82,7 +86,7 @@ struct ChunkRound {
 
   const CheckedRun& run;
   const CheckedRound& round;
-  const protocol::DispatchConfig& rules;
+  protocol::DispatchConfig rules;  ///< If requests are pushed, `prefetch` is the most that a run may choose.
   ShardSpans spans;
   FirstResponses first, first_taken, first_check;    ///< `first` includes the pieces that were replaced
   Chunks first_work;                                 ///< all but the copies for verification
@@ -100,6 +104,8 @@ void check_ends_of_chunks(const ChunkRound& chunks, const LawCheck& law);
 double check_repeated_chunks(const ChunkRound& chunks, const LawCheck& law);
 /// Checks that each shard gets neither too few attempts nor too many.
 void check_retries(const ChunkRound& chunks, const LawCheck& law);
+/// Checks that a request of a service waits only while no worker is free for it.
+void check_waiting_requests(const ChunkRound& chunks, const LawCheck& law);
 /// Checks that a miner gets no work during a long silence, and gets work again after it.
 void check_returns(const ChunkRound& chunks, const LawCheck& law);
 /// Replays each miner's limit on the size of its chunks.

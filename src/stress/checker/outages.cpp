@@ -46,7 +46,8 @@ void check_named_cause(const CheckedRun& run, const Assignment& work, const LawC
 
 void check_absent_get_no_work(const CheckedRun& run, const Assignment& work, const LawCheck& law) {
   // In these cases, time passes between the plan of a round and the messages that the history shows.
-  const bool is_delayed = !run.is_asynchronous && (!run.is_simulated || run.is_secure || run.has_own_clocks);
+  const bool is_delayed =
+      !run.is_asynchronous && (!run.is_simulated || run.is_secure || run.has_own_clocks || run.has_setups);
   const double planned_s = is_delayed ? run.rounds[work.round - 1].began_s : work.sent_s;
   const double back_s = run.outages[work.miner].away.end_s(std::min(planned_s, work.sent_s));
   law.expect(not_after(back_s, std::max(planned_s, work.sent_s)), "a miner that has left gets no work", work, back_s);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The books: what each round has waited for (waits.csv) follows from the history.
 #include "stress/checker/silence.hpp"
+#include "tasks/arrival_times.hpp"
 
 #include <array>
 #include <numeric>
@@ -18,6 +19,7 @@ class PathCheck {
     check_absent_causes();
     // The history shows neither the other phases of a masked sum nor the end of a leader, and outages may be too many.
     if (run_.is_secure || round_.is_void || run_.outages.empty() || round_.waits.empty()) return;
+    if (run_.has_setups) return;
     if (!run_.updates_wait) check_computing_of_all();
     if (!round_.sums.empty()) check_time_of_sums();
     if (run_.is_asynchronous || run_.is_dispatched) {
@@ -159,6 +161,7 @@ class PathCheck {
 }  // namespace
 
 void check_paths(const CheckedRun& run, const LawCheck& law) {
+  if (tasks::arrivals_of(run.config.task) != nullptr) return;  // A service has no critical path.
   if (run.tables.paths.empty() || !run.is_simulated) return;
   const auto rounds = static_cast<double>(run.rounds.size());
   law.expect_between(static_cast<double>(run.tables.paths.size()), rounds, rounds, "each round has its waits", {});

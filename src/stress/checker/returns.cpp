@@ -12,6 +12,7 @@ Periods times_with_waiting_shards(const ChunkRound& chunks) {
   for (const Chunks& attempts : chunks.of_spans) {
     if (attempts.empty()) continue;
     double free_s = (chunks.rules.steal ? chunks.first_work : attempts).front()->sent_s;
+    free_s = std::max(free_s, chunks.arrival_s(*attempts.front()));
     for (const Assignment* work : attempts) {
       if (free_s < work->sent_s) periods.push_back({free_s, work->sent_s});
       if (work->arrived_s != kNoTime) break;

@@ -26,6 +26,14 @@ void check_form(const experiment::ExperimentConfig& config, const RunTables& tab
                          "a leader is a validator", {});
 }
 
+// These laws need to know when the coordinator has made each assignment.
+void check_times_of_coordinator(const CheckedRun& run, CheckReport& report) {
+  check_message_time(run, {report, Law::capacity});
+  check_waits(run, {report, Law::waits});
+  check_heartbeats(run, {report, Law::waits});
+  check_waits_for_sums(run, {report, Law::waits});
+}
+
 }  // namespace
 
 std::string_view law_name(Law law) {
@@ -61,16 +69,15 @@ CheckReport check_rounds(const experiment::ExperimentConfig& config, const RunTa
   report.first_round = tables.first_round;
   const CheckedRun run{config, tables};
   check_causes(run, {report, Law::cause});
+  check_arrivals(run, {report, Law::cause});
+  check_setups(run, {report, Law::cause});
   check_capacity(run, {report, Law::capacity});
   check_links(run, {report, Law::capacity});
-  check_message_time(run, {report, Law::capacity});
   check_outages(run, {report, Law::outages});
   check_cuts(run, {report, Law::outages});
   check_held_results(run, {report, Law::outages});
   check_leaders(run, {report, Law::outages});
-  check_waits(run, {report, Law::waits});
-  check_heartbeats(run, {report, Law::waits});
-  check_waits_for_sums(run, {report, Law::waits});
+  if (!run.has_setups) check_times_of_coordinator(run, report);
   check_votes(run, {report, Law::waits});
   check_shards(run, {report, Law::shards});
   check_blame(run, {report, Law::blame});

@@ -183,7 +183,7 @@ void add_implied_requirements(Goal& goal, const Variation& variation) {
 
 bool has_worked(experiment::Outcome outcome) {
   using enum experiment::Outcome;
-  return outcome != no_updates && outcome != diverged && outcome != cut_short;
+  return outcome != no_updates && outcome != diverged && outcome != cut_short && outcome != overloaded;
 }
 
 bool has_worked(const RunView& run) {

@@ -53,6 +53,7 @@ bool are_apart_in_pairs(std::span<const double> high, std::span<const double> lo
 bool is_clear_harm(std::string_view path, std::span<const double> design, std::span<const double> rival,
                    RivalKind kind) {
   if (design.empty() || rival.empty()) return false;
+  if (path == experiment::kUtilisationPath) return false;  // Busy miners are no harm by themselves.
   // `high` is the side whose values are higher if there is a harm.
   const experiment::FigureTraits figure = experiment::traits_of(path);
   const bool is_higher_better = figure.better == experiment::Better::higher;

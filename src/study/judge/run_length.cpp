@@ -5,6 +5,7 @@
 #include "study/judge/useful_work.hpp"
 #include "study/runs/changes.hpp"
 #include "study/runs/random_draws.hpp"
+#include "tasks/setup_of_task.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -104,6 +105,7 @@ std::optional<LongerLength> longer_length(const experiment::ExperimentConfig& co
   const bool uses_wall_clock = config.runtime.clock == experiment::Clock::wall;
   const bool has_ended_early = run.rounds < static_cast<double>(config.rounds);
   if (uses_wall_clock || config.stop_when || has_ended_early || has_users_code(config)) return std::nullopt;
+  if (tasks::setup_of(config.task) != nullptr) return std::nullopt;  // It is part of the job, and no warm-up.
   const OutageHorizon outages = horizon_of(config.faults);
   // Give up if a trace of outages ends too soon for a longer run. Nothing would fail after its end.
   const bool is_trace_too_short = outages.trace_ends_s.value_or(INFINITY) < kMinTimesAsLong * run.time_s;

@@ -13,8 +13,8 @@ namespace {
 bool is_circumstance(const std::vector<std::string>& path) {
   constexpr std::array<std::string_view, 7> kSections{"miners", "validators", "network",  "faults",
                                                       "rounds", "seed",       "stop_when"};
-  constexpr std::array<std::string_view, 5> kFields{"task/data", "task/placement", "privacy/budget",
-                                                    "privacy/noise_multiplier", "privacy/delta"};
+  constexpr std::array<std::string_view, 6> kFields{"task/data",      "task/placement",           "task/arrivals",
+                                                    "privacy/budget", "privacy/noise_multiplier", "privacy/delta"};
   if (std::ranges::count(kSections, path.front()) > 0) return true;
   // A number of shards is no circumstance, even within one of kFields.
   if (path.size() < 2 || path.back() == "shards") return false;
@@ -39,7 +39,7 @@ bool changes_size_of_job(const Sweep& sweep, const config::AxisPoint& point) {
     });
   };
   if (sets_any({"parameters", "number_size", "step_time", "step_work", "scaling", "result_size", "costs"})) return true;
-  if (sets_any({"reference_speed"})) return true;
+  if (sets_any({"reference_speed", "setup"})) return true;
   const bool sets_number_of_shards = sets_any({"shards", "shards_per_miner"});
   const bool sets_length_of_shards = sets_any({"shard_time", "shard_work"});
   if (!sets_number_of_shards) return sets_length_of_shards || sets_any({"shard_size"});

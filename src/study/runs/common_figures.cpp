@@ -46,7 +46,7 @@ bool has_flag(const TrialRecord& record, std::string_view name) {
 StoredJudgement judgement_of(const TrialRecord& record) {
   using experiment::Measure;
   using experiment::Outcome;
-  return {.outcome = stored_enumerator(record.figure(common_figure::kOutcome), Outcome::completed, Outcome::completed),
+  return {.outcome = stored_enumerator(record.figure(common_figure::kOutcome), Outcome::overloaded, Outcome::completed),
           .measure = stored_enumerator(record.figure(common_figure::kMeasure), Measure::rmse, Measure::time),
           .value = record.figure(common_figure::kQuality),
           .guess_accuracy = record.figure(common_figure::kGuessAccuracy),

@@ -79,6 +79,8 @@ bool has_dominant_first_round(const experiment::RunResult& result) {
 bool is_decided_by_start(const experiment::RunResult& result) {
   // More rounds do not change a run that has reached its `stop_when`, because it would stop there again.
   if (result.summary.stop_when && result.summary.stop_when->reached) return false;
+  // The set-up of miners is part of the job, and the rounds of a service last as long as their traffic.
+  if (result.summary.response_time || (result.summary.waits && result.summary.waits->setup_s > 0)) return false;
   const protocol::MetricTotal& staleness = result.totals["staleness_mean"];
   const bool is_asynchronous = staleness.rounds > 0;
   if (is_asynchronous) return has_too_few_asynchronous_turns(result, staleness);

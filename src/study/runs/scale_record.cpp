@@ -77,6 +77,7 @@ void store_wait_figures(const experiment::WaitReport& waits, double rounds, Figu
   store_figure(figures, "wait_retry_s", waits.retry_s / rounds);
   store_figure(figures, "wait_fetch_s", waits.fetch_s / rounds);
   store_figure(figures, "wait_exchange_s", waits.exchange_s / rounds);
+  if (waits.setup_s > 0) store_figure(figures, "wait_setup_s", waits.setup_s / rounds);
 }
 
 // Counts the messages of a run for the budget. The pieces of a ring or of an all-to-all exchange are not simulated one

@@ -49,6 +49,7 @@ class MergingWorkload final : public protocol::Workload, private protocol::Resul
   [[nodiscard]] std::optional<double> share_of_work(protocol::ShardRange range) const override {
     return costs_ != nullptr ? std::optional{costs_->share_of(range)} : std::nullopt;
   }
+  [[nodiscard]] std::optional<protocol::MinerSetup> miner_setup() const override { return options_.setup; }
   [[nodiscard]] double samples(protocol::ShardRange range) const override { return static_cast<double>(range.count); }
   [[nodiscard]] std::size_t update_size() const override { return 1; }
   void begin_round(Round round, const protocol::WorkPlan&) override;

@@ -6,6 +6,7 @@
 
 #include "tasks/own/merging_workload.hpp"
 #include "tasks/own/stand_in.hpp"
+#include "tasks/setup_of_task.hpp"
 
 #include <fmt/core.h>
 
@@ -52,6 +53,7 @@ const config::ObjectDescription& OwnWorkTask::Options::description() {
           .field("costs", &Options::costs,
                  "A file that the command profile has written. It gives the times of compute, merge and apply, and the "
                  "sizes of results.")
+          .field("setup", &Options::setup, kSetupText)
           .check([](const Options& task, const config::ReportError& report_error) {
             if (task.costs && task.shard_work_flop)
               report_error("shard_work", "has no effect beside costs; remove it, as with --set /task/shard_work=null");

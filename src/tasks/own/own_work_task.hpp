@@ -31,6 +31,7 @@ class OwnWorkTask final : public Task {
     std::optional<double> result_size_bytes;
     std::optional<WorkOptions> options;
     std::optional<config::InputFile> costs;
+    std::optional<protocol::MinerSetup> setup;
 
     // These are not fields of the document.
     std::shared_ptr<const ShardCode> code;  ///< null in a program that can only read this config

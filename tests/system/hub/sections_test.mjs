@@ -132,6 +132,9 @@ const runs = {
   'verification': () => expectIn(shipped('verification'), 'Verification of updates'),
   'stake that changes': () => expectIn(shipped('networks/gonka'), 'Inequality over time'),
   'federated averaging': () => expectIn(shipped('federated-digits'), 'Accuracy on test rows'),
+  'a service': () => expectIn(shipped('service'), 'Distribution of response times', 'Backlog over time'),
+  'a set-up': () => expectIn(
+      result('run', {rounds: 2, task: {type: 'synthetic', setup: {time: 30}}, miners: [{count: 3}]}), 'set-up'),
   'a graph': () => expectIn(shipped('graph'), 'The graph and its load'),
 
   'a graph on a map that lacks a place'() {
@@ -181,6 +184,11 @@ const studies = {
     await expectIn(result('scale', config, '--nodes', '100,10000', '--repetitions', '1'),
         'Measured on', 'a miniature of 400 nodes', 'the real size');
   },
+
+  'the sizes of a service': () => expectIn(
+      result('scale', {rounds: 1, task: {type: 'synthetic', shards: 2000, arrivals: {rate: 3}}, miners: [{}]},
+          '--nodes', '2,5,20'),
+      'The simulated service', 'Response time', 'Utilisation'),
 
   'a sweep of names': () => expectIn(sweep([
     along('/task/number_size', ['fp16', 'bf16', 'fp32']), along('/miners/0/count', [4, 5]),

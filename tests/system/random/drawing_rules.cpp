@@ -50,6 +50,7 @@ std::optional<Span> drawn_range(const std::string& name) {
       {"data.test_share", {0, 0.6}},
       {"data.csv.date_columns", {0, 0}},
       {"task.shards", {1, 60}},
+      {"arrivals.rate", {0.5, 20}},
       {"task.reference_speed", {5e8, 2e9}},
       {"task.threshold", {0.05, 0.95}},
       {"task.shards_per_miner", {1, 6}},
@@ -174,6 +175,10 @@ double presence(const std::string& name) {
       {"config.incentives", 0.6},
       {"config.stop_when", 0.1},
       {"task.start_from", 0},  // No stored model fits a random task.
+      {"arrivals.rate", 1},    // matching_sections.cpp removes it beside a gap
+      {"arrivals.column", 0},  // tests/system/service replays random logs
+      {"arrivals.path", 0},
+      {"arrivals.unit", 0},
       {"task.positive_class", 0.15},
       {"task.model", 0.7},
       {"task.placement", 0.7},

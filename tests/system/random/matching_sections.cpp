@@ -83,6 +83,14 @@ void RandomConfig::match_privacy() {
       config_["protocol"].erase(field);
 }
 
+void RandomConfig::match_service() {
+  if (!config_.contains(Json::json_pointer{"/task/arrivals"})) return;
+  constexpr int kRequests = 40;  // The default would be slow.
+  Json& task = config_["task"];
+  if (task["arrivals"].contains("gap")) task["arrivals"].erase("rate");
+  if (!task.contains("shards") && !task.contains("shards_per_miner")) task["shards"] = kRequests;
+}
+
 void RandomConfig::match_data() {
   Json& task = config_["task"];
   if (type_at(config_, "/aggregation") == "trust_bootstrapped") {

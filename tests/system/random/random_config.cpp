@@ -93,6 +93,7 @@ RandomConfig::RandomConfig(const ConfigSchema& schema, std::uint64_t seed, std::
   match_protocol();
   match_data();
   match_privacy();
+  match_service();
   place_nodes();
 }
 

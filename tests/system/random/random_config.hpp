@@ -57,6 +57,7 @@ class RandomConfig {
   void match_consensus();
   void match_protocol();
   void match_privacy();
+  void match_service();
   void match_data();
   void place_nodes();
   void connect_graph(Json& network) const;

@@ -58,6 +58,7 @@ class CaseDrawer {
     draw_variants();
     draw_large_model();
     if (sets("/protocol/dispatch")) add(0.25, {"/protocol/dispatch/plain_retries=true"});
+    draw_service();
     return case_;
   }
 
@@ -205,6 +206,14 @@ class CaseDrawer {
       add(0.4, {"/protocol/dispatch/heartbeat=true", "/protocol/deadline=" + whole(2, 5)});
     add(0.3, {"/protocol/accumulate=true"});
     if (sets("/protocol/accumulate")) add_new(0.3, {"/exchange/type=all_reduce"});
+  }
+
+  void draw_service() {
+    if (!sets(R"(/task={"type": "synthetic")")) return;
+    Changes service{"/task/arrivals=" + one_of({R"({"rate": 0.5})", R"({"rate": 4})", R"({"gap": 0.9})"})};
+    if (sets("/protocol/dispatch")) service.emplace_back("/protocol/dispatch/chunk=1");
+    add(0.4, service);
+    add(0.3, {"/task/setup/size=" + one_of({"0", "3000"}), "/task/setup/time=" + one_of({"0.3", "4", "20"})});
   }
 
   KeyedRandom random_;

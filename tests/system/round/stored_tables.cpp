@@ -5,6 +5,7 @@
 #include "support/program.hpp"
 
 #include <algorithm>
+#include <filesystem>
 
 #include <nlohmann/json.hpp>
 
@@ -68,7 +69,8 @@ checker::RunTables read_stored_tables(const std::string& folder) {
     if (const auto leader = cell(table, "leader")) tables.rounds.back().leader = static_cast<std::uint32_t>(*leader);
     tables.rounds.back().bytes = cell(table, "bytes").value_or(0);
   }
-  for (config::CsvReader table{folder + "/waits.csv"}; table.next();) tables.paths.push_back(path_row(table));
+  if (std::filesystem::exists(folder + "/waits.csv"))  // A service has none.
+    for (config::CsvReader table{folder + "/waits.csv"}; table.next();) tables.paths.push_back(path_row(table));
   for (config::CsvReader table{folder + "/miners.csv"}; table.next();)
     tables.miners.push_back(
         {cell(table, "compute_s").value_or(0), cell(table, "reward").value_or(0), cell(table, "stake_at_end")});

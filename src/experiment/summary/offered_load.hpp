@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Compares the work that each part of a service gets with the work that it can do.
+///
+/// A miner's load follows from its share of the weights, and not from the requests that it happened to draw. In a large
+/// network, chance alone would overload some miners for a short while. Causes without a formula, such as outages and
+/// repeated work, show in a backlog that keeps growing.
+#pragma once
+
+#include "experiment/run/network_run.hpp"
+
+#include <string>
+
+namespace stakemine::experiment {
+
+/// Whether the requests are those of a log, which every round repeats.
+[[nodiscard]] bool replays_log(const ExperimentConfig& config);
+
+/// These two require a run of a service with a finished round.
+[[nodiscard]] OfferedLoad highest_load(const Network& network, const protocol::Workload& workload,
+                                       const NetworkRun& run);
+/// Says so if the simulator's limit on pushed requests has slowed a busy miner (protocol/dispatch/push_window.hpp).
+[[nodiscard]] std::string small_push_window_warning(const Network& network, const protocol::Workload& workload,
+                                                    const NetworkRun& run);
+
+}  // namespace stakemine::experiment

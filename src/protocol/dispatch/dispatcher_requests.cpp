@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+// The part of Dispatcher that lets the requests of a service arrive, and pushes them to their miners.
+#include "protocol/dispatch/dispatcher.hpp"
+#include "protocol/dispatch/request_queue.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace stakemine::protocol {
+
+Request Dispatcher::serve_requests(RequestQueue& queue, std::uint64_t most_chunks, VirtualTime now) {
+  const Request request = hand_out(queue, most_chunks, now);
+  requests_ = &queue;
+  if (queue.pushes()) free_at_.resize(workers_.size());
+  return request;
+}
+
+void Dispatcher::admit_requests() {
+  while (requests_->next_arrival() <= now_) {
+    requests_->admit_next();
+    wake_idle_workers();
+  }
+  post_->remind({.key = DispatchTimer{DispatchTimer::Event::arrival}.key(), .due = requests_->next_arrival()});
+}
+
+void Dispatcher::push_requests(std::uint32_t place) {
+  const WorkQueue::Requester miner{place, WorkQueue::Reach::allocated};
+  while (queue_->has_work_for(miner)) {
+    const WorkerIndex index = first_free_core(place);
+    if (index == kNoWorker || workers_[index].open == workers_.depth()) return;
+    offer_work(index, miner);
+    workers_.mark_idle(index);  // It may have a further free slot.
+  }
+}
+
+// All cores of a miner have the same latency, so the times need not include it.
+void Dispatcher::count_pushed_work(std::uint32_t slot) {
+  const WorkerIndex index = workers_.owner_of(slot);
+  if (!workers_.has_several_workers(workers_[index].place)) return;
+  free_at_[index] = later(free_from(index), duration_from_seconds(in_flight_.compute_s(slot)));
+}
+
+VirtualTime Dispatcher::free_from(WorkerIndex index) const {
+  return workers_[index].open == 0 ? now_ : std::max(now_, free_at_[index]);
+}
+
+WorkerIndex Dispatcher::first_free_core(std::uint32_t place) const {
+  const auto rank_of = [this](WorkerIndex index) { return std::pair{free_from(index), workers_[index].open}; };
+  WorkerIndex first = kNoWorker;
+  for (WorkerIndex index = place; index != kNoWorker; index = workers_[index].next_of_miner) {
+    if (!workers_[index].is_usable()) continue;
+    if (workers_[index].open == 0) return index;
+    if (first == kNoWorker || rank_of(index) < rank_of(first)) first = index;
+  }
+  return first;
+}
+
+}  // namespace stakemine::protocol

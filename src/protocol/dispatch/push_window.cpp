@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/dispatch/push_window.hpp"
+
+#include "protocol/dispatch/chunk_queues.hpp"
+#include "protocol/dispatch/shard_lengths.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+namespace stakemine::protocol {
+
+double mean_service_s(const Population& population, const Workload& workload, MinerIndex miner) {
+  const double flops = flops_at_mean_length(workload, miner, {.first = 0, .count = 1});
+  return population.usual_compute_s({.miner = miner, .flops = flops, .shards = 1});
+}
+
+double mean_round_trip_s(const Population& population, const Workload& workload, MinerIndex miner) {
+  const auto request_bytes = static_cast<double>(bytes_at_mean_length(workload, {.first = 0, .count = 1}));
+  const auto result_bytes = static_cast<double>(workload.update_message_bytes());
+  const double transfers_s = population.transmission_s(miner, {.to_node = request_bytes, .from_node = result_bytes});
+  return 2 * population.latency_s[miner] + transfers_s;
+}
+
+std::uint32_t used_prefetch(const ProtocolConfig& protocol, const Population& population, const Workload& workload) {
+  const DispatchConfig& rules = *protocol.dispatch;
+  if (!workload.has_arrivals() || rules.steal || rules.prefetch > 0) return rules.prefetch;
+  double most_in_round_trip = 0;  // the requests that a core finishes while one travels
+  double workers = 0;
+  for (MinerIndex miner = 0; miner < population.size(); ++miner) {
+    const double trip_s = mean_round_trip_s(population, workload, miner) + 2 * protocol.message_time_s.value_or(0);
+    const double service_s = std::max(1e-9, mean_service_s(population, workload, miner));
+    most_in_round_trip = std::max(most_in_round_trip, trip_s / service_s);
+    const double cores = population.groups[population.group[miner]].host.cores;
+    workers += static_cast<double>(workers_of(rules, cores, workload.shards()));
+  }
+  // The margin is for a series of short requests, and for delays on shared links.
+  const double wanted = std::ceil(2 * most_in_round_trip) + kMinPushedAhead;
+  const double affordable = std::clamp<double>(kMaxSlotsOfWindows / workers - 1, kMinPushedAhead, kMaxPushedAhead);
+  return static_cast<std::uint32_t>(std::min(wanted, affordable));
+}
+
+}  // namespace stakemine::protocol

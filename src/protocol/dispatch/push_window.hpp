@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+/// A service without stealing *pushes* each request to its miner at once, where it waits for the first free core. A
+/// busy miner thus loses no round trip between two requests.
+///
+/// The Dispatcher does this by prefetching. Each core has a *window* of requests that are on their way or wait for it.
+/// The window is large enough to keep the core busy, so it does not matter that further requests wait at the
+/// coordinator. A request joins the core that will be free first, which is the core that the miner would give it to.
+#pragma once
+
+#include "stakemine/protocol/population.hpp"
+#include "stakemine/protocol/protocol_config.hpp"
+#include "stakemine/protocol/workload.hpp"
+
+#include <cstdint>
+
+namespace stakemine::protocol {
+
+/// A window has one request more than this at most.
+inline constexpr std::uint32_t kMaxPushedAhead = 250;
+/// All windows together have at most so many slots, unless that would leave fewer than kMinPushedAhead + 1 for each.
+inline constexpr double kMaxSlotsOfWindows = 1e6;
+inline constexpr std::uint32_t kMinPushedAhead = 3;
+
+/// Returns the time that a request of the mean length takes on one of the miner's cores, without a slowdown.
+[[nodiscard]] double mean_service_s(const Population& population, const Workload& workload, MinerIndex miner);
+/// Returns the time that it and its result travel, if the miner has its link to itself.
+[[nodiscard]] double mean_round_trip_s(const Population& population, const Workload& workload, MinerIndex miner);
+
+/// Returns the value of `prefetch` with which a run works. It is that of the config, unless requests are pushed and the
+/// config has 0. Requires `dispatch`.
+[[nodiscard]] std::uint32_t used_prefetch(const ProtocolConfig& protocol, const Population& population,
+                                          const Workload& workload);
+
+}  // namespace stakemine::protocol

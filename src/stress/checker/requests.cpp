@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+// Laws 1 and 4 for a service: no request begins before it arrives, and none waits without a reason.
+#include "stress/checker/chunks.hpp"
+
+namespace stakemine::stress::checker {
+namespace {
+
+// Whether every core of every miner may take any request, at any time.
+bool has_only_ready_workers(const ChunkRound& chunks) {
+  const CheckedRun& run = chunks.run;
+  if (!run.is_simulated || run.config.faults.any() || run.deadline_s != kNoTime) return false;
+  for (std::uint32_t miner = 0; miner < run.population.size(); ++miner)
+    if (!always_may_work(run, miner) || !chunks.may_steal(miner)) return false;
+  return true;
+}
+
+}  // namespace
+
+void check_arrivals(const CheckedRun& run, const LawCheck& law) {
+  for (const CheckedRound& round : run.rounds) {
+    if (round.arrivals_s.empty()) continue;
+    for (const HistoryRow& row : round.rows) {
+      const bool is_request = row.shards == 1 && row.first_shard < round.arrivals_s.size();
+      law.expect(is_request, "an assignment of a service is one request", row);
+      if (!is_request) continue;
+      const double arrival_s = round.arrivals_s[row.first_shard];
+      law.expect(not_after(arrival_s, row.sent_s), "no request is sent before it arrives", row, arrival_s);
+    }
+  }
+}
+
+void check_waiting_requests(const ChunkRound& chunks, const LawCheck& law) {
+  if (!chunks.rules.steal || !has_only_ready_workers(chunks)) return;
+  double workers = 0;
+  for (std::uint32_t miner = 0; miner < chunks.run.population.size(); ++miner)
+    workers += std::min(chunks.run.workers_of(miner), static_cast<double>(chunks.round.arrivals_s.size()));
+  std::vector<double> sent_s, ended_s;
+  for (const Assignment* work : chunks.first_work) {
+    sent_s.push_back(work->sent_s);
+    ended_s.push_back(work->ended_s);
+  }
+  std::ranges::sort(ended_s);
+  const auto count_until = [](const std::vector<double>& times_s, double time_s) {
+    return static_cast<double>(std::ranges::upper_bound(times_s, time_s + slack_s(time_s)) - times_s.begin());
+  };
+  for (const Chunks& attempts : chunks.of_spans) {
+    if (attempts.empty()) continue;
+    const Assignment& first = *attempts.front();
+    const double arrival_s = chunks.arrival_s(first);
+    if (not_after(first.sent_s, arrival_s)) continue;
+    const double open = count_until(sent_s, arrival_s) - count_until(ended_s, arrival_s);
+    law.expect(open >= workers, "a request waits only while all workers are busy", first, arrival_s);
+  }
+}
+
+}  // namespace stakemine::stress::checker

@@ -1,0 +1,149 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What runs and studies say about a service. Usage: answers_test.py PROGRAM RANDOM_ROUNDS"""
+
+import json
+import shutil
+import subprocess
+import sys
+import unittest
+
+from service_case import ServiceCase, exponential, service
+
+CHECKER = sys.argv.pop(1)
+SHARED = {"queue": "shared"}
+WHALE = [{"name": "whale", "stake": 6}, {"name": "small", "count": 4}]
+
+
+def erlang_case(miners=10, requests=20_000):
+    """By Erlang's formula, its p95 is over 4 s with 9 miners, 3.3 s with 10, and 3.0 s with many."""
+    return service({"rate": 8}, exponential(1), [{"count": miners}], SHARED, requests)
+
+
+def rough_case():
+    config = service({"rate": 3}, exponential(1), [{"count": 4, "cores": 2}], requests=400, rounds=3)
+    config["faults"] = {"churn": [{"type": "exponential", "up": 40, "down": 3}], "loss": {"rate": 0.01}}
+    config["protocol"] = {"deadline": 8, "reassign": 2, "verification": "audit"}
+    return config
+
+
+class Runs(ServiceCase):
+    def test_the_terminal_leads_with_the_response_times(self):
+        said = self.command("run", erlang_case())
+        self.assertRegex(said, r"seed 1 median response time .* p95 response time .* p99 response time .* utilisation")
+        self.assertNotIn("round time", said)
+        self.assertNotIn("parallel efficiency", said)
+        self.assertNotIn("overloaded", said)
+
+    def test_an_overloaded_miner_is_named_with_its_factor(self):
+        said = self.command("run", service({"gap": 0.4}, 1, WHALE, requests=2000))
+        self.assertIn("overloaded: miner 0 gets 1.50 times the work that it can do", said)
+        said = self.command("run", service({"gap": 0.4}, 1, WHALE, SHARED, requests=2000))
+        self.assertNotIn("overloaded", said)
+
+    def test_a_link_and_the_coordinator_can_be_overloaded(self):
+        config = service({"gap": 0.1}, 0.1, [{"count": 8}], SHARED, 2000)
+        said = self.command("run", config, "--set", "/task/shard_size=25kB", "--set", "/network/hub/bandwidth=1Mbit/s")
+        self.assertIn("the coordinator's link gets 2.0 times", said)
+        said = self.command("run", config, "--set", "/protocol/message_time=0.15")
+        self.assertIn("the coordinator gets 3.0 times", said)
+
+    def test_an_overload_names_what_holds_the_miners_back(self):
+        config = service({"gap": 0.1}, 0.01, [{"count": 2}], SHARED, 1000)
+        changes = {
+            "/miners/0/latency=0.295": "3.0 times as fast as miners fetch them",
+            "/miners/0/bandwidth=1Mbit/s /task/shard_size=50kB": "the miners' links get 2.0 times",
+            "/protocol/verification/type=audit /protocol/verification/probability=1 /protocol/coordinator_speed=5e7": (
+                "the coordinator gets 2.0 times the audits"
+            ),
+        }
+        for change, words in changes.items():
+            self.assertIn(words, self.command("run", config, *(f"--set={part}" for part in change.split())))
+
+    def test_the_wait_for_a_link_counts_as_waiting(self):
+        config = service({"rate": 0.5}, 0, [{"bandwidth": "1 Mbit/s"}], requests=20_000)
+        times = self.response_times(config, "--set", "/task/shard_size=125kB")
+        self.assertAlmostEqual(times["waiting_share"], 1 / 3, delta=0.02)  # Pollaczek and Khinchine
+
+    def test_a_comparison_and_show_follow_the_responses(self):
+        for name, length in ("slow", 3), ("quick", 1):
+            self.command("run", service({"gap": 5}, length, [{"count": 1}], requests=20))
+            (self.folder / "out").rename(self.folder / name)
+        self.assertRegex(self.call("report", "quick", "slow"), r"shard_time 3 s 3 s 3 s 3.0×")
+        self.assertIn("10 of 20 assignments", self.call("show", "slow"))
+
+    def test_chance_overloads_no_miner_of_a_large_network(self):
+        times = self.response_times(service({"rate": 800}, 1, [{"count": 1000}], requests=20_000))
+        self.assert_near(times["load"]["factor"], 0.8, 0.03)
+
+    def test_lost_requests_count_as_later_than_all_others(self):
+        config = service({"gap": 5}, 1, [{"count": 3}], SHARED, 2000, faults={"loss": {"rate": 0.015}})
+        config["protocol"] |= {"deadline": 2, "reassign": 0}
+        times = self.response_times(config)
+        self.assertAlmostEqual(times["lost_requests"] / 2000, 0.03, delta=0.015)
+        self.assertAlmostEqual(times["mean_s"], 1, places=4)
+        self.assertAlmostEqual(times["p95_s"], 1, places=4)
+        self.assertIsNone(times["p99_s"])
+        for condition, status in ("p95_s <= 2 s", 0), ("p99_s <= 2 s", 1), ("p99_s >= 0 s", 1):
+            shutil.rmtree(self.folder / "out")
+            goal = "--least", "/miners/0/count=3,4", "--require", f"response_time/{condition}"
+            self.command("plan", config, *goal, status=status)
+
+    def test_chance_puts_no_miner_out_of_a_long_window(self):
+        config = service({"gap": 5}, 1, [{"count": 2}], SHARED, 20_000, faults={"loss": {"rate": 0.025}})
+        config["protocol"] |= {"deadline": 2, "reassign": 0}
+        self.assertAlmostEqual(self.response_times(config)["lost_requests"] / 20_000, 1 - 0.975**2, delta=0.005)
+
+    def test_a_window_that_is_too_short_to_settle_gets_a_warning(self):
+        self.assertIn("the queues have not settled", self.command("run", erlang_case(miners=9, requests=200)))
+
+    def test_threads_do_not_change_the_result(self):
+        digests = set()
+        for threads in "1", "3":
+            self.command("run", rough_case(), "--threads", threads)
+            digests.add(self.stored("summary.json")["digest"])
+        self.assertEqual(len(digests), 1)
+
+    def test_a_service_runs_on_real_threads(self):
+        config = service({"rate": 300}, 0.005, [{"count": 3}], requests=100)
+        for dispatch in "null", json.dumps(SHARED):
+            said = self.command("stress", config, "--duration", "1s", "--set", f"/protocol/dispatch={dispatch}")
+            self.assertIn("passed", said)
+
+    def test_the_checker_finds_a_request_that_begins_before_it_arrives(self):
+        def complaints():
+            return subprocess.run([CHECKER, "--folder", self.folder / "out"], capture_output=True, text=True, check=False)
+
+        self.command("run", service({"gap": 2}, 1, [{"count": 2}], requests=5), "--history")
+        self.assertEqual(complaints().returncode, 0)
+        config = self.stored("config.json")
+        config["task"]["arrivals"]["gap"] = 2.5
+        (self.folder / "out/config.json").write_text(json.dumps(config))
+        self.assertIn("no request is sent before it arrives", complaints().stdout)
+
+
+class Studies(ServiceCase):
+    def test_plan_finds_the_fewest_miners(self):
+        goal = "--least", "/miners/0/count=1,200", "--require", "response_time/p95_s <= 3.65 s"
+        said = self.command("plan", erlang_case(), *goal)
+        self.assertRegex(said, r"3.65 s`: 10, .* Confirmed on")
+        self.assertNotRegex(said, r"utilisation \d")
+
+    def test_plan_confirms_no_overload(self):
+        goal = "--least", "/miners/0/count=1,200", "--require", "response_time/p95_s <= 1 h"
+        self.command("plan", service({"gap": 0.105}, 1, [{"count": 1}], SHARED, 500), *goal)
+        self.assertEqual(self.stored("meets/config.json")["miners"][0]["count"], 10)
+
+    def test_scale_decides_on_the_smallest_size_that_is_nearly_as_quick(self):
+        said = self.command("scale", erlang_case(), "--nodes", "6,10,14,40")
+        self.assertRegex(said, r"nodes p50 p95 p99 utilisation 6 overloaded overloaded overloaded .* 10 .* 3\.")
+        self.assertIn("Decision: 14 nodes", said)
+        self.assertIn("no other settings are searched", said)
+        self.assertEqual(self.stored("decision.json")["miners"][0]["count"], 14)
+
+    def test_scale_decides_nothing_if_all_sizes_are_overloaded(self):
+        self.assertIn("No decision", self.command("scale", erlang_case(requests=2000), "--nodes", "2,4"))
+        self.assertFalse((self.folder / "out/decision.json").exists())
+
+
+if __name__ == "__main__":
+    unittest.main()
