@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # Services, whose requests arrive over time, and the set-up of miners.
+if(STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the program.
+  return()
+endif()
 set(service_python python3 -B ${CMAKE_CURRENT_SOURCE_DIR})
 add_test(NAME Service.FollowsQueueingTheory COMMAND ${service_python}/theory_test.py $<TARGET_FILE:stakemine>)
 add_test(NAME Service.AgreesWithAReplayedLog COMMAND ${service_python}/replay_test.py $<TARGET_FILE:stakemine>)
