@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What the summary of a run says about a service, whose requests arrive over time.
+/// Holds the figures of a service, whose requests arrive over time, for the summary of a run.
 #pragma once
 
 #include <cstdint>

@@ -170,7 +170,7 @@ class Workload {
   /// The share of the work of all shards that lies in these. Absent if all shards count as equal work. By default, it
   /// follows from lengths().
   [[nodiscard]] virtual std::optional<double> share_of_work(ShardRange shards) const;
-  /// What each miner needs before its first shard; absent if nothing.
+  /// Returns the set-up that each miner needs before its first shard, if there is one.
   [[nodiscard]] virtual std::optional<MinerSetup> miner_setup() const { return std::nullopt; }
   /// Whether the shards are the requests of a service, which arrive over time.
   [[nodiscard]] virtual bool has_arrivals() const { return false; }

@@ -105,7 +105,7 @@ double chunk_bytes(const ExperimentConfig& config, std::uint64_t shards, double 
   constexpr double kOpenChunkBytes = 1500;
   const protocol::ProtocolConfig rules = protocol_with_defaults(config);
   const auto chunks = static_cast<double>(protocol::most_chunks(rules, shards, config.miner_count()));
-  // Of a request, a run keeps no trip for the critical path.
+  // A request needs less memory than a chunk, because a service records no critical path.
   constexpr double kRequestBytes = 130;
   const bool are_plain_requests = tasks::arrivals_of(config.task) != nullptr && !config.protocol.verification;
   const double bytes_of_each = (are_plain_requests ? kRequestBytes : kChunkBytes) + 2 * update_bytes;

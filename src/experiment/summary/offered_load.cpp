@@ -42,7 +42,7 @@ class ServiceLoads {
     return load;
   }
 
-  // Whether a core finishes all requests of its window before the next can have reached it, and would have one.
+  // Returns whether the limit on pushed requests leaves a core idle while further requests wait at the coordinator.
   [[nodiscard]] bool has_small_window(MinerIndex miner) const {
     const double window = 1 + service_.prefetch;
     const double trip_s = protocol::mean_round_trip_s(population_, workload_, miner);

@@ -25,7 +25,8 @@ constexpr std::array<NamedPeriod, 10> kPeriodsOfRates{{{"ms", 1e-3},
 
 // Removes the first of these words with which the text begins. Returns whether there was one.
 bool skip_word_of_rate(std::string_view& text, std::initializer_list<std::string_view> words) {
-  const auto* const word = std::ranges::find_if(words, [&](std::string_view one) { return text.starts_with(one); });
+  const auto* const word =
+      std::ranges::find_if(words, [&](std::string_view candidate) { return text.starts_with(candidate); });
   if (word == words.end()) return false;
   text.remove_prefix(word->size());
   return true;

@@ -101,8 +101,8 @@ std::optional<study::DecidedDesign> decide_on_service(const ScaleReport& report)
   const std::vector<ScaleSize> sizes = sound_sizes_of_service(report);
   if (sizes.empty() || !report.is_complete) return std::nullopt;
   const double limit_s = kNearlyAsQuick * p95_of_size(std::ranges::min(sizes, {}, p95_of_size));
-  const ScaleSize size =
-      *std::ranges::find_if(sizes, [&](const ScaleSize& one) { return p95_of_size(one) <= limit_s; });
+  const auto is_nearly_as_quick = [&](const ScaleSize& candidate) { return p95_of_size(candidate) <= limit_s; };
+  const ScaleSize size = *std::ranges::find_if(sizes, is_nearly_as_quick);
   return study::DecidedDesign{.nodes = size.nodes(),
                               .rounds = report.rounds,
                               .time_s = p95_of_size(size),
