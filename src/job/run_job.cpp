@@ -35,6 +35,7 @@
 #include "report/store/trace.hpp"
 #include "report/store/written_files.hpp"
 #include "tasks/own/started_work.hpp"
+#include "tasks/setup_of_task.hpp"
 
 #include <functional>
 #include <utility>
@@ -162,9 +163,10 @@ RunJobResult RunJob::run(std::stop_token stop) try {
     options.observers.push_back(&*trace);
     options.work_observers.push_back(&*trace);
   }
-  const double time_factor = experiment::real_time_factor(state.config);
+  const HistoryFile::Layout layout{.time_factor = experiment::real_time_factor(state.config),
+                                   .has_setups = tasks::setup_of(state.config.task) != nullptr};
   if (!state.place) {
-    const auto in_memory = state.options.writes_history ? std::make_shared<HistoryFile>(nullptr, time_factor) : nullptr;
+    const auto in_memory = state.options.writes_history ? std::make_shared<HistoryFile>(nullptr, layout) : nullptr;
     options.history = in_memory.get();
     job.result = experiment::simulate_as_is(state.config, options);
     if (in_memory) job.result.history = [in_memory](std::ostream& out) { in_memory->write(out); };
@@ -182,7 +184,7 @@ RunJobResult RunJob::run(std::stop_token stop) try {
                               (state.options.start == RunStart::resume && HistoryFile::exists_beside(checkpoints));
   std::string excess_of_memory;
   const auto simulate = [&] {
-    if (writes_history) options.history = &history.emplace(&checkpoints, time_factor);
+    if (writes_history) options.history = &history.emplace(&checkpoints, layout);
     if (state.config.rounds > protocol::RoundHistory::kMaximum) options.spool = &spool.emplace(checkpoints, "run");
     try {
       return experiment::simulate_as_is(state.config, options);

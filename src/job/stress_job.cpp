@@ -35,6 +35,7 @@
 #include "stress/own/work_guard.hpp"
 #include "tasks/own/own_work_task.hpp"
 
+#include <algorithm>
 #include <atomic>
 #include <cmath>
 #include <cstdio>
@@ -230,7 +231,8 @@ void write_stress_files(const RunDirectory& directory, const StressJobResult& re
   if (const stress::StressCell* const cell = first_recorded_cell(result.report)) {
     const stress::FailedRun failed = cell->failed_run.value_or(stress::FailedRun{});
     write("recording.csv", [&](std::ostream& out) { out << failed.recording; });
-    HistoryFile history{nullptr};
+    const auto has_awaited_setup = [](const auto& entry) { return entry.second.setup_wait > Duration{0}; };
+    HistoryFile history{nullptr, {.has_setups = std::ranges::any_of(failed.history, has_awaited_setup)}};
     for (const auto& [round, record] : failed.history) history.assignments_ended(round, {&record, 1});
     if (!failed.history.empty()) write("history.csv", [&](std::ostream& out) { history.write(out); });
   }

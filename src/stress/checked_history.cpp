@@ -47,7 +47,7 @@ void CheckedHistory::check(const experiment::ExperimentConfig& config, const exp
   for (const auto& [round, record] : records_)
     tables.history.push_back({round, record.miner, record.shards.first, record.shards.count, time_s(record.sent),
                               time_s(record.began), time_s(record.done), time_s(record.arrived), time_s(record.ended),
-                              static_cast<checker::Outcome>(record.outcome)});
+                              static_cast<checker::Outcome>(record.outcome), seconds(record.setup_wait)});
   for (const protocol::RoundRecord& round : result.rounds) {
     tables.rounds.push_back(
         {round["virtual_time_s"].value_or(0) / time_factor, static_cast<std::uint64_t>(round["shards"].value_or(0)),

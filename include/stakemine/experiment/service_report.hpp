@@ -11,8 +11,8 @@ namespace stakemine::experiment {
 
 /// The part of the network whose offered load is highest. That is the work it gets, over the work that it can do.
 struct OfferedLoad {
-  /// "miner" or "miners"; "links" or "round_trips" if these overload miners that compute fast enough; "hub_link",
-  /// "coordinator" or "audits"; or "network" if only the backlog shows the overload.
+  /// "miner" or "miners"; "available_miners" if their outages count; "links" or "round_trips" if these overload miners
+  /// that compute fast enough; "hub_link", "coordinator" or "audits"; or "network" if only the backlog shows it.
   std::string part;
   double factor = 0;
   bool has_miner = false;

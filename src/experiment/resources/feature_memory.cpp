@@ -94,9 +94,7 @@ double most_open_chunks(const ExperimentConfig& config, std::uint64_t shards) {
         static_cast<double>(protocol::workers_of(rules, static_cast<double>(usable_cores(config, group)), shards)) *
         static_cast<double>(group.nodes());
   const bool pushes = tasks::arrivals_of(config.task) != nullptr && !rules.steal && rules.prefetch == 0;
-  if (!pushes) return workers * (1 + rules.prefetch);
-  const double of_largest_windows = std::min(protocol::kMaxSlotsOfWindows, workers * (1 + protocol::kMaxPushedAhead));
-  return std::max(workers * (1 + protocol::kMinPushedAhead), of_largest_windows);
+  return workers * (pushes ? protocol::largest_window(workers, shards) : 1 + rules.prefetch);
 }
 
 // An open chunk has its messages. Each chunk has entries in the plan, the books and the history, and an update that

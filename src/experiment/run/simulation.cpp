@@ -247,6 +247,8 @@ void Simulation::collect_tree() {
 void Simulation::collect_faults() {
   const VirtualTime end{duration_from_seconds(run_.totals["virtual_time_s"].last)};
   if (config_.prices) run_.absent_s = faulty_.absent_s(end);
+  if (run_.service)
+    run_.up_shares = faulty_.up_shares(VirtualTime{duration_from_seconds(run_.service->totals.arrivals_s)});
   faulty_.note_absences(end, parts_.tree != nullptr ? parts_.tree->shape().aggregators() : 0);
   run_.messages = faulty_.tally();
   run_.faults_by_request = faulty_.faults_by_request();

@@ -29,6 +29,7 @@ class ServiceLoads {
     const auto compare = [&load](const char* part, double factor) {
       if (factor > load.factor) load = {.part = part, .factor = factor};
     };
+    if (!load.is_overload() && !run_.up_shares.empty()) compare("available_miners", factor_with_outages());
     if (run_.hub) {
       compare("hub_link", std::max(hub_sends_requests_s(), run_.hub->busy_to_hub_s) / window_s_);
       compare("coordinator",
@@ -109,11 +110,22 @@ class ServiceLoads {
     return arrivals_s + rounds * std::max(gap_s, without_waits_s);
   }
 
-  [[nodiscard]] OfferedLoad of_all_miners(Limits limits) const {
+  // \param share_of(miner) returns the share of the time in which the miner can work.
+  template <class ShareOf>
+  [[nodiscard]] double factor_of_all_miners(Limits limits, const ShareOf& share_of) const {
     double answers_per_s = 0;
     for (MinerIndex miner = 0; miner < population_.size(); ++miner)
-      if (run_.quota[miner] > 0 || run_.shards[miner] > 0) answers_per_s += 1 / pace_s(miner, limits);
-    return {.part = "miners", .factor = answers_per_s > 0 ? requests_ / window_s_ / answers_per_s : 0};
+      if (run_.quota[miner] > 0 || run_.shards[miner] > 0) answers_per_s += share_of(miner) / pace_s(miner, limits);
+    return answers_per_s > 0 ? requests_ / window_s_ / answers_per_s : 0;
+  }
+
+  [[nodiscard]] OfferedLoad of_all_miners(Limits limits) const {
+    return {.part = "miners", .factor = factor_of_all_miners(limits, [](MinerIndex) { return 1.0; })};
+  }
+
+  // The requests of a miner that is down go to the others, so only the sum counts.
+  [[nodiscard]] double factor_with_outages() const {
+    return factor_of_all_miners(Limits::all, [this](MinerIndex miner) { return run_.up_shares[miner]; });
   }
 
   [[nodiscard]] OfferedLoad of_busiest_miner(Limits limits) const {

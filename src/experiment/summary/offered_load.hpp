@@ -2,8 +2,8 @@
 /// Compares the work that each part of a service gets with the work that it can do.
 ///
 /// A miner's load follows from its share of the weights, and not from the requests that it happened to draw. In a large
-/// network, chance alone would overload some miners for a short while. Causes without a formula, such as outages and
-/// repeated work, show in a backlog that keeps growing.
+/// network, chance alone would overload some miners for a short while. Causes without a formula, such as repeated
+/// work, show in a backlog that keeps growing.
 #pragma once
 
 #include "experiment/run/network_run.hpp"

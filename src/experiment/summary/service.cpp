@@ -99,6 +99,8 @@ std::string overload_words(const OfferedLoad& load) {
   const int decimals = std::clamp(static_cast<int>(std::ceil(-std::log10(load.factor - 1))) + 1, 0, 9);
   const std::string factor = fmt::format("{:.{}f}", load.factor, decimals);
   if (load.part == "miners") return fmt::format("the miners get {} times the work that they can do", factor);
+  if (load.part == "available_miners")
+    return fmt::format("the miners get {} times the work that they can do between their outages", factor);
   if (load.part == "hub_link") return fmt::format("the coordinator's link gets {} times what it can carry", factor);
   if (load.part == "coordinator")
     return fmt::format("the coordinator gets {} times the messages that it can handle", factor);

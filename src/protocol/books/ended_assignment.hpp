@@ -41,6 +41,12 @@ struct EndedAssignment {
   Effort effort;
   double share_done = 0;  ///< the share of the effort that the miner has spent
 
+  /// Lets the record begin at `assigned`, from when the assignment has waited for its miner's set-up. Unless it was
+  /// released, and judged as sent at that time, it has waited to its end.
+  void add_setup_wait(VirtualTime assigned, bool is_released) {
+    record.setup_wait = (is_released ? record.sent : record.ended) - assigned;
+    record.sent = assigned;
+  }
   /// Enters the computing time once, and one record for each range of shards.
   void enter(WorkBook& book, RoundState& round, std::span<const ShardRange> ranges) const;
   void serialize(Archive& archive) { archive(record, effort, share_done); }

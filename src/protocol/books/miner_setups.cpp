@@ -73,11 +73,4 @@ MinerSetups::Hold MinerSetups::hold_at(MinerIndex miner, VirtualTime assigned) c
   return {.from = assigned, .until = assigned};
 }
 
-VirtualTime MinerSetups::held_since(MinerIndex miner, VirtualTime sent) const {
-  if (const auto found = holds_.find(miner); found != holds_.end())
-    for (const Hold& hold : found->second)
-      if (hold.end == Hold::End::released && hold.until == sent) return hold.from;
-  return sent;
-}
-
 }  // namespace stakemine::protocol

@@ -63,8 +63,6 @@ class MinerSetups {
   void add_hold(MinerIndex miner, const Hold& hold) { holds_[miner].push_back(hold); }
   /// Returns the hold that an assignment of this time has met. If it has met none, the hold has no length.
   [[nodiscard]] Hold hold_at(MinerIndex miner, VirtualTime assigned) const;
-  /// Returns the beginning of the hold that has released its assignments at this time, or else that time.
-  [[nodiscard]] VirtualTime held_since(MinerIndex miner, VirtualTime sent) const;
 
   void serialize(Archive& archive) { archive(progress_); }
 

@@ -8,6 +8,21 @@
 #include <cmath>
 
 namespace stakemine::protocol {
+namespace {
+
+constexpr std::uint32_t kMinPushedAhead = 3;
+
+}  // namespace
+
+std::uint32_t largest_window(double workers, std::uint64_t requests) {
+  constexpr double kSlotsOfSmallNetwork = 50'000;  // One worker may have them all, and counts them in 16 bits.
+  constexpr double kSlotsOfLargeNetwork = 1e6;
+  constexpr double kLargestInLargeNetwork = 251;
+  const double in_small_network = std::min(kSlotsOfSmallNetwork, static_cast<double>(requests)) / workers;
+  const double in_large_network =
+      std::clamp<double>(kSlotsOfLargeNetwork / workers, 1 + kMinPushedAhead, kLargestInLargeNetwork);
+  return static_cast<std::uint32_t>(std::max(in_small_network, in_large_network));
+}
 
 double mean_service_s(const Population& population, const Workload& workload, MinerIndex miner) {
   const double flops = flops_at_mean_length(workload, miner, {.first = 0, .count = 1});
@@ -35,7 +50,7 @@ std::uint32_t used_prefetch(const ProtocolConfig& protocol, const Population& po
   }
   // The margin is for a series of short requests, and for delays on shared links.
   const double wanted = std::ceil(2 * most_in_round_trip) + kMinPushedAhead;
-  const double affordable = std::clamp<double>(kMaxSlotsOfWindows / workers - 1, kMinPushedAhead, kMaxPushedAhead);
+  const double affordable = largest_window(workers, workload.shards()) - 1;
   return static_cast<std::uint32_t>(std::min(wanted, affordable));
 }
 

@@ -15,11 +15,8 @@
 
 namespace stakemine::protocol {
 
-/// A window has one request more than this at most.
-inline constexpr std::uint32_t kMaxPushedAhead = 250;
-/// All windows together have at most so many slots, unless that would leave fewer than kMinPushedAhead + 1 for each.
-inline constexpr double kMaxSlotsOfWindows = 1e6;
-inline constexpr std::uint32_t kMinPushedAhead = 3;
+/// Returns the most requests that a window may have. The limit bounds the memory of all windows together.
+[[nodiscard]] std::uint32_t largest_window(double workers, std::uint64_t requests);
 
 /// Returns the time that a request of the mean length takes on one of the miner's cores, without a slowdown.
 [[nodiscard]] double mean_service_s(const Population& population, const Workload& workload, MinerIndex miner);

@@ -24,10 +24,11 @@ namespace {
 stake::PastAssignment as_coordinator_sees(const AssignmentRecord& record) {
   const bool has_arrived = record.arrived != kNever;
   const VirtualTime end_of_wait = has_arrived ? record.arrived : record.ended;
+  const VirtualTime departed = record.sent + record.setup_wait;
   return {.miner = record.miner,
           .shards = record.shards.count,
-          .sent_s = seconds(record.sent - VirtualTime{}),
-          .time_s = seconds(end_of_wait - record.sent),
+          .sent_s = seconds(departed - VirtualTime{}),
+          .time_s = seconds(end_of_wait - departed),
           .compute_s = has_arrived ? seconds(record.done - record.began) : 0,
           .outcome = record.outcome};
 }

@@ -69,6 +69,7 @@ void SetupGate::hold(const Errand& errand) {
   places_[errand.slot] = Place::held;
   held_miners_[errand.slot] = miner;
   setup.held.push_back(errand);
+  inner_->on_held(errand, now_);
 }
 
 void SetupGate::begin_setup(OpenSetup& setup, const Errand& first) {

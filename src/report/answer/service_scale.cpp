@@ -25,12 +25,16 @@ namespace {
 
 using experiment::kP95ResponsePath;
 
-constexpr const char* kOverloadedSize = "overloaded";
-
 std::vector<ScaleSize> sizes_of_service(const ScaleReport& report) {
   std::vector<ScaleSize> sizes;
   for (std::size_t index = 0; index < report.network.cells.size(); ++index) sizes.emplace_back(report.network, index);
   return sizes;
+}
+
+bool is_overloaded_size(const ScaleSize& size) {
+  return std::ranges::any_of(size.row().runs, [](const study::TrialRecord* run) {
+    return run->failure.empty() && study::judgement_of(*run).outcome == experiment::Outcome::overloaded;
+  });
 }
 
 // Says why the size cannot be decided on; empty if it can.
@@ -39,7 +43,6 @@ std::string defect_of_service(const ScaleSize& size) {
   for (const study::TrialRecord* run : size.row().runs) {
     if (!run->failure.empty()) return "failed";
     const experiment::Outcome outcome = study::judgement_of(*run).outcome;
-    if (outcome == experiment::Outcome::overloaded) return kOverloadedSize;
     if (outcome != experiment::Outcome::completed) return std::string{outcome_words(outcome)};
   }
   return size.summary(kP95ResponsePath).count < size.runs() ? "loses requests" : "";
@@ -58,7 +61,7 @@ double p95_of_size(const ScaleSize& size) {
 // The times of an overloaded size only reflect the length of its runs. A mean over only the runs in which the quantile
 // is known would be too short.
 Clause cell_of_service(const ScaleSize& size, const std::string& path) {
-  if (path != experiment::kUtilisationPath && defect_of_service(size) == kOverloadedSize) return kOverloadedSize;
+  if (path != experiment::kUtilisationPath && is_overloaded_size(size)) return "overloaded";
   if (size.summary(path).count == size.runs()) return mean_of_size(size, path);
   return size.summary(path).count == 0 ? "lost" : "lost in some runs";
 }
@@ -82,10 +85,8 @@ ResultTable table_of_service(const ScaleReport& report, const std::vector<ScaleS
                      [&](const ScaleSize& size) { return mean_of_size(size, column); });
     shown.push_back(path);
   }
-  table.add_words("outcome", sizes, [](const ScaleSize& size) {
-    const std::string defect = defect_of_service(size);
-    return defect == kOverloadedSize ? "" : defect;
-  });
+  table.add_words("outcome", sizes,
+                  [](const ScaleSize& size) { return is_overloaded_size(size) ? "" : defect_of_service(size); });
   const std::size_t asked = table.heads.size();
   std::vector<RowRuns> rows;
   for (const ScaleSize& size : sizes) rows.push_back(size.row());

@@ -39,10 +39,12 @@ void append_time(std::string& text, VirtualTime time) {
 
 }  // namespace
 
-HistoryFile::HistoryFile(experiment::Checkpoints* checkpoints, double time_factor)
+HistoryFile::HistoryFile(experiment::Checkpoints* checkpoints, const Layout& layout)
     : checkpoints_(checkpoints),
-      time_factor_(time_factor),
-      buffer_("round,miner,first_shard,shards,sent_s,began_s,done_s,arrived_s,ended_s,outcome\n") {}
+      layout_(layout),
+      buffer_("round,miner,first_shard,shards,sent_s,began_s,done_s,arrived_s,ended_s,outcome") {
+  buffer_ += layout.has_setups ? ",setup_s\n" : "\n";
+}
 
 HistoryFile::~HistoryFile() {
   if (!descriptor_.is_open() || experiment::Checkpoints::exist_in(checkpoints_->folder())) return;
@@ -61,15 +63,22 @@ void HistoryFile::assignments_ended(Round round, std::span<const protocol::Assig
       buffer_ += ',';
     }
     for (const VirtualTime time : {record.sent, record.began, record.done, record.arrived, record.ended}) {
-      if (time != kNever)
-        append_time(buffer_,
-                    time_factor_ == 1 ? time : VirtualTime{duration_from_seconds(time_factor_ * seconds(time))});
+      if (time != kNever) append_scaled(time);
       buffer_ += ',';
     }
     buffer_ += protocol::kWorkOutcomeNames.at(static_cast<std::size_t>(record.outcome));
+    if (layout_.has_setups) {
+      buffer_ += ',';
+      append_scaled(VirtualTime{record.setup_wait});
+    }
     buffer_ += '\n';
     if (checkpoints_ != nullptr && buffer_.size() >= kHistoryPieceBytes) flush();
   }
+}
+
+void HistoryFile::append_scaled(VirtualTime time) {
+  const double factor = layout_.time_factor;
+  append_time(buffer_, factor == 1 ? time : VirtualTime{duration_from_seconds(factor * seconds(time))});
 }
 
 void HistoryFile::flush() {

@@ -19,9 +19,12 @@ namespace stakemine::report {
 /// run goes on from there. Not thread-safe.
 class HistoryFile final : public protocol::HistoryObserver {
  public:
+  struct Layout {
+    double time_factor = 1;   ///< turns the times of the records into those of rounds.csv
+    bool has_setups = false;  ///< adds the column setup_s
+  };
   /// \param checkpoints must outlive this. Null: the text stays in memory.
-  /// \param time_factor turns the times of the records into those of rounds.csv.
-  explicit HistoryFile(experiment::Checkpoints* checkpoints, double time_factor = 1);
+  HistoryFile(experiment::Checkpoints* checkpoints, const Layout& layout);
   /// Removes the file, unless a checkpoint may need it.
   ~HistoryFile() override;
   HistoryFile(const HistoryFile&) = delete;
@@ -38,12 +41,13 @@ class HistoryFile final : public protocol::HistoryObserver {
   void write(std::ostream& out) const;
 
  private:
+  void append_scaled(VirtualTime time);
   void flush();
   /// Passes on the first `bytes_` bytes of the file, in pieces. \return false if it is shorter.
   bool read(const std::function<void(std::string_view)>& take) const;
 
   experiment::Checkpoints* checkpoints_;
-  double time_factor_;
+  Layout layout_;
   FileDescriptor descriptor_;
   std::string buffer_;                                                   // the text that is not in the file yet
   std::uint64_t bytes_ = 0;                                              // in the file

@@ -31,8 +31,8 @@ class OwnLateness {
       limit_s_ = std::min(limit_s_, tree->wait_s.value_or(kNoTime));
     // With replicas, the history does not show which range is the miner's own, so the largest one stands for it.
     for (const Assignment& work : run.assignments) {
-      const bool begin_together = !run.is_asynchronous && !run.has_own_clocks && !run.has_setups;
-      if (begin_together && work.sent_s != run.rounds[work.round - 1].rows.front().sent_s) continue;
+      if (!run.is_asynchronous && !run.has_own_clocks && work.sent_s != run.rounds[work.round - 1].rows.front().sent_s)
+        continue;
       const std::uint64_t shards =
           run.config.protocol.pieces ? work.shards : std::ranges::max(work.ranges, {}, &HistoryRow::shards).shards;
       own_shards_[key_of(work)] = std::max(own_shards_[key_of(work)], shards);
@@ -48,7 +48,7 @@ class OwnLateness {
     const double transfers_s =
         2 * run_.population.latency_s[row.miner] +
         sending_s(row.miner, {assignment_bits / kBitsPerByte, run_.costs.update_bits() / kBitsPerByte});
-    const double paused_s = run_.outages[row.miner].paused.length_s(row.sent_s, row.ended_s);
+    const double paused_s = run_.outages[row.miner].paused.length_s(row.timed_from_s, row.ended_s);
     return not_after(limit_s_, std::ceil(shards / cores) * run_.costs.mean_flop() / *flops + transfers_s + paused_s);
   }
 

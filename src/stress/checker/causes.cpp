@@ -6,11 +6,12 @@ namespace stakemine::stress::checker {
 namespace {
 
 void check_order(const CheckedRun& run, const HistoryRow& row, const LawCheck& law) {
-  double last_s = row.sent_s;
+  double last_s = row.departed_s();
   for (const double time_s : {row.began_s, row.done_s, row.arrived_s})
     if (time_s != kNoTime) last_s = time_s;
-  law.expect(not_after(0, row.sent_s) && not_after(row.sent_s, row.began_s) && not_after(row.began_s, row.done_s) &&
-                 not_after(row.done_s, row.arrived_s) && not_after(last_s, row.ended_s),
+  law.expect(not_after(0, row.sent_s) && row.setup_s >= 0 && not_after(row.departed_s(), row.began_s) &&
+                 not_after(row.began_s, row.done_s) && not_after(row.done_s, row.arrived_s) &&
+                 not_after(last_s, row.ended_s),
              "the times of an assignment are in order", row);
   if (was_taken(row)) law.expect(same_time(row.arrived_s, row.ended_s), "an update is judged when it arrives", row);
   const CheckedRound& round = run.rounds[row.round - 1];
@@ -50,7 +51,7 @@ void check_causes(const CheckedRun& run, const LawCheck& law) {
   for (const HistoryRow& sum : run.sums) check_order(run, sum, law);
   for (const CheckedRound& round : run.rounds) {
     law.expect_between(round.virtual_time_s, round.began_s, kNoTime, "time goes forward", {.round = round.number});
-    for (std::size_t wait = 1; wait < round.waits.size() && !run.has_setups; ++wait)
+    for (std::size_t wait = 1; wait < round.waits.size(); ++wait)
       law.expect_between(round.waits[wait].sent_s, round.waits[wait - 1].ended_s, kNoTime,
                          "work is repeated after the wait for it has ended", {.round = round.number});
     // The history does not show the groups of gossip.

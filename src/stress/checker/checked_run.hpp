@@ -29,6 +29,10 @@ inline constexpr double kBitsPerByte = 8;
 [[nodiscard]] inline bool was_taken(const HistoryRow& row) {
   return row.outcome == Outcome::counted || row.outcome == Outcome::rejected || row.is_dropped;
 }
+/// Whether the assignment has waited for its miner's set-up to its end, and so has never departed.
+[[nodiscard]] inline bool is_held(const HistoryRow& row) {
+  return row.setup_s > 0 && row.began_s == kNoTime && not_after(row.ended_s, row.departed_s());
+}
 
 /// The rows of one message to a miner. The base is the first of them, with the shards of all.
 struct Assignment : HistoryRow {
@@ -75,7 +79,6 @@ struct RunTraits {
   bool has_heartbeats = false, has_jitter = false, has_tcp = false;
   bool has_sums = false;  ///< updates are receipts; a ring of sums is not in the history, so `is_ring` is false
   bool notices_leave = false;
-  bool has_setups = false;  ///< the history does not show since when an assignment has waited for its miner's set-up
 };
 
 /// The tables must name only miners and rounds that exist. It cannot be copied, because its parts refer to each other.
@@ -111,6 +114,9 @@ struct CheckedRun : RunTraits {
   std::vector<CheckedRound> rounds;
   std::vector<std::uint64_t> first_rejection;  ///< [miners] the round; the largest number if there is none
 };
+
+/// Sets HistoryRow::timed_from_s in the run's rows, which must be in the order of sending.
+void set_starts_of_deadlines(CheckedRun& run);
 
 /// Whether the update has arrived, but more rounds than max_staleness may have ended since it was sent.
 [[nodiscard]] bool is_too_stale(const CheckedRun& run, const HistoryRow& row);

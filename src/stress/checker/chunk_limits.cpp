@@ -51,7 +51,7 @@ std::vector<LimitEvent> limit_events(const ChunkRound& chunks) {
   for (const Assignment* work : chunks.first_work) {
     events.push_back({work->miner, work->sent_s, sending, work});
     if (work->arrived_s != kNoTime &&
-        (run.has_heartbeats || not_after(work->arrived_s, work->sent_s + run.deadline_s / 2)))
+        (run.has_heartbeats || not_after(work->arrived_s, work->timed_from_s + run.deadline_s / 2)))
       events.push_back({work->miner, work->arrived_s, result, work});
     if (chunks.halves(*work) == Known::yes) events.push_back({work->miner, work->ended_s, failure, work});
   }
@@ -81,7 +81,8 @@ bool ChunkRound::may_spare_retry(const Assignment& work) const {
   if (is_outage && run.population.size() > 1 && failures_in_a_row(work.miner, work.ended_s) > 1) return true;
   if (!run.has_sized_chunks) return false;
   const Chunks& by_arrival = round.waits.front().assignments;
-  const auto next = std::ranges::upper_bound(by_arrival, work.sent_s, {}, &Assignment::arrived_s);
+  const auto next =
+      std::ranges::upper_bound(by_arrival, is_held(work) ? work.sent_s : work.departed_s(), {}, &Assignment::arrived_s);
   const bool was_overtaken = next != by_arrival.end() && (*next)->arrived_s <= work.ended_s;
   return halves(work) != Known::no || (is_known_to_be_down(run, work) && was_overtaken);
 }

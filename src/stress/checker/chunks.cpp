@@ -2,13 +2,13 @@
 // Law 4 for /protocol/dispatch: each chunk has its own wait, and is repeated no more often than the rules allow.
 #include "stress/checker/chunks.hpp"
 
-#include "protocol/dispatch/push_window.hpp"
-
 #include <tuple>
 #include <utility>
 
 namespace stakemine::stress::checker {
 namespace {
+
+constexpr std::string_view kBackupsComeLast = "backups begin when no shard waits";
 
 bool has_arrived(const HistoryRow& row) {
   return row.arrived_s != kNoTime;
@@ -35,12 +35,13 @@ std::map<std::uint32_t, ChunkEnds> ends_by_miner(Chunks chunks) {
 
 // The deadline of a prefetched chunk begins when the one before it ends. The history does not show which that is.
 double latest_deadline_s(const ChunkRound& chunks, const Assignment& work) {
-  double start_s = work.sent_s;
+  double start_s = work.timed_from_s;
   if (chunks.rules.prefetch > 0) {
     const std::set<double>& ends_s = chunks.ends_s.at(work.miner);
     if (const auto end = ends_s.find(work.ended_s); end != ends_s.begin()) start_s = std::max(start_s, *std::prev(end));
   }
-  return std::min(start_s + chunks.run.deadline_s, work.sent_s + (1 + chunks.rules.prefetch) * chunks.run.deadline_s);
+  return std::min(start_s + chunks.run.deadline_s,
+                  work.timed_from_s + (1 + chunks.rules.prefetch) * chunks.run.deadline_s);
 }
 
 void check_end_of_chunk(const ChunkRound& chunks, const Assignment& work, const LawCheck& law) {
@@ -106,7 +107,7 @@ class Attempts {
       law_.expect(static_cast<double>(work.shards) <= most, "a chunk has no more shards than allowed", work, most);
     return fresh;
   }
-  [[nodiscard]] double first_backup_s() const { return first_backup_s_; }
+  [[nodiscard]] const Chunks& sent_backups() const { return sent_backups_; }
 
  private:
   struct Attempt {
@@ -150,16 +151,31 @@ class Attempts {
     if (replicas() > 0 && earlier.is_free) return;
     law_.expect(earlier.copies <= replicas() + backups_at(work.sent_s, earlier),
                 "a chunk has no more backups than allowed", work);
-    if (earlier.copies > replicas()) first_backup_s_ = std::min(first_backup_s_, work.sent_s);
+    if (earlier.copies > replicas()) sent_backups_.push_back(&work);
   }
 
   const ChunkRound& chunks_;
   const protocol::ProtocolConfig& rules_;
   const LawCheck& law_;
   std::vector<std::optional<Attempt>> latest_;  // [spans]
-  double first_backup_s_ = kNoTime;
+  Chunks sent_backups_;
   bool is_free_ = false;  // of the chunk that is being added
 };
+
+// A request that is routed without stealing waits for its own miner, whatever the others do.
+void check_backups_of_service(const ChunkRound& chunks, const Chunks& backups, const LawCheck& law) {
+  if (!chunks.rules.steal) return;
+  std::vector<Periods::Period> periods;
+  for (const Chunks& attempts : chunks.of_spans) {
+    if (attempts.empty()) continue;
+    const double arrival_s = chunks.arrival_s(*attempts.front());
+    const double from_s = arrival_s + slack_s(arrival_s);
+    if (from_s < attempts.front()->sent_s) periods.push_back({from_s, attempts.front()->sent_s});
+  }
+  const Periods waiting{std::move(periods)};
+  for (const Assignment* work : backups)
+    law.expect(waiting.first_s(work->sent_s) > work->sent_s, kBackupsComeLast, *work);
+}
 
 }  // namespace
 
@@ -175,7 +191,8 @@ ChunkRound::ChunkRound(const CheckedRun& its_run, const CheckedRound& its_round)
           [this](const HistoryRow& row) { return was_taken(row) && row.arrived_s > round.waits.front().ended_s; }),
       first_work(round.waits.front().assignments),
       of_spans(spans.size()) {
-  if (!round.arrivals_s.empty() && !rules.steal && rules.prefetch == 0) rules.prefetch = protocol::kMaxPushedAhead;
+  const bool pushes_requests = !round.arrivals_s.empty() && !rules.steal && rules.prefetch == 0;
+  if (pushes_requests) rules.prefetch = static_cast<std::uint32_t>(round.arrivals_s.size());
   const protocol::ProtocolConfig& protocol = run.config.protocol;
   const double share = protocol.quorum.value_or(1 / (1 + protocol.over_provisioning));
   const double needed = std::ceil(share * static_cast<double>(round.shards) - 1e-9);
@@ -199,16 +216,16 @@ ChunkRound::ChunkRound(const CheckedRun& its_run, const CheckedRound& its_round)
 
 bool ChunkRound::is_overdue(const Assignment& work) const {
   if (work.arrived_s != kNoTime || run.deadline_s == kNoTime) return false;
-  if (run.has_heartbeats)
+  if (run.has_heartbeats && !is_held(work))
     return may_end_in_silence(run, work) &&
-           (rules.prefetch > 0 || not_after(work.sent_s + run.deadline_s, work.ended_s));
+           (rules.prefetch > 0 || not_after(work.timed_from_s + run.deadline_s, work.ended_s));
   const auto begins_deadline = [&](double start_s) {
     return run.is_simulated ? same_time(start_s + run.deadline_s, work.ended_s)
                             : not_after(start_s + run.deadline_s, work.ended_s);
   };
-  if (rules.prefetch == 0) return begins_deadline(work.sent_s);
+  if (rules.prefetch == 0) return begins_deadline(work.timed_from_s);
   return std::ranges::any_of(of_miners.at(work.miner), [&](const Assignment* other) {
-    return begins_deadline(other->sent_s) || begins_deadline(other->ended_s);
+    return begins_deadline(other->timed_from_s) || begins_deadline(other->ended_s);
   });
 }
 
@@ -275,10 +292,13 @@ double check_repeated_chunks(const ChunkRound& chunks, const LawCheck& law) {
     if (fresh > 0) waiting_until_s = work->sent_s;
   }
   if (sent < chunks.round.shards) waiting_until_s = kNoTime;
-  const bool is_service = !chunks.round.arrivals_s.empty();  // Its queue may be empty before further requests arrive.
-  if (!is_service)
-    law.expect_between(attempts.first_backup_s(), waiting_until_s, kNoTime, "backups begin when no shard waits",
-                       {.round = chunks.round.number});
+  const Chunks& backups = attempts.sent_backups();
+  if (!chunks.round.arrivals_s.empty()) {
+    check_backups_of_service(chunks, backups, law);
+  } else if (!backups.empty()) {
+    law.expect(not_after(waiting_until_s, backups.front()->sent_s), kBackupsComeLast, *backups.front(),
+               waiting_until_s);
+  }
   return waiting_until_s;
 }
 

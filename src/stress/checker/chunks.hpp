@@ -86,7 +86,7 @@ struct ChunkRound {
 
   const CheckedRun& run;
   const CheckedRound& round;
-  protocol::DispatchConfig rules;  ///< If requests are pushed, `prefetch` is the most that a run may choose.
+  protocol::DispatchConfig rules;  ///< If requests are pushed, `prefetch` is their number.
   ShardSpans spans;
   FirstResponses first, first_taken, first_check;    ///< `first` includes the pieces that were replaced
   Chunks first_work;                                 ///< all but the copies for verification

@@ -45,7 +45,7 @@ void check_cut_messages(const CheckedRun& run, const Cut& cut, const LawCheck& l
                  kNothingCrosses, work, cut.periods.first_s(from_s));
     };
     // A chunk may wait for its core, or for the model.
-    if (!run.has_own_clocks) check(work.sent_s, work.began_s, is_exact && !run.is_dispatched);
+    if (!run.has_own_clocks) check(work.departed_s(), work.began_s, is_exact && !run.is_dispatched);
     // A miner that has worked ahead keeps its update until the round asks for it.
     if (!run.is_ring && !run.overlaps) check(work.done_s, work.arrived_s, is_exact && !run.has_own_clocks);
   }

@@ -12,9 +12,9 @@ class WorkSilence {
   WorkSilence(const CheckedRun& run, const HistoryRow& work)
       : run_(run),
         work_(work),
-        departure_s_(work.began_s == kNoTime ? work.sent_s : work.done_s),
+        departure_s_(work.began_s == kNoTime ? work.departed_s() : work.done_s),
         cuts_(run, run.cuts, work),
-        outages_(Silence{run, work}.within({work.sent_s - run.deadline_s, work.ended_s})) {}
+        outages_(Silence{run, work}.within({work.departed_s() - run.deadline_s, work.ended_s})) {}
 
   /// Returns when its last message can have met a cut that lasts for a deadline, or kNoTime.
   [[nodiscard]] double lasting_cut_s() const {
@@ -42,7 +42,7 @@ class WorkSilence {
  private:
   [[nodiscard]] Periods with_loss_at(double lost_s) const {
     std::vector<Periods::Period> periods = outages_;
-    periods.push_back({std::min(lost_s, run_.outages[work_.miner].failed.first_s(work_.sent_s)), kNoTime});
+    periods.push_back({std::min(lost_s, run_.outages[work_.miner].failed.first_s(work_.departed_s())), kNoTime});
     return Periods{std::move(periods)};
   }
 
@@ -56,7 +56,7 @@ class WorkSilence {
 // Returns when the work has certainly been silent for a deadline, or kNoTime.
 double latest_timeout_s(const CheckedRun& run, const HistoryRow& work) {
   const Periods silence = WorkSilence{run, work}.certain();
-  double from_s = silence.first_s(work.sent_s);
+  double from_s = silence.first_s(work.departed_s());
   while (from_s != kNoTime && not_after(silence.end_s(from_s), from_s + run.deadline_s))
     from_s = silence.first_s(silence.end_s(from_s));
   return from_s + run.deadline_s;
@@ -84,7 +84,7 @@ bool may_end_in_silence(const CheckedRun& run, const HistoryRow& row) {
 void check_heartbeats(const CheckedRun& run, const LawCheck& law) {
   if (!run.has_heartbeats || !run.is_simulated || run.outages.empty()) return;
   for (const Assignment& work : run.messages()) {
-    if (outlives_leader(run.rounds[work.round - 1], work)) continue;
+    if (outlives_leader(run.rounds[work.round - 1], work) || is_held(work)) continue;
     if (work.arrived_s == kNoTime) check_cause_of_silence(run, work, law);
     const double timeout_s = latest_timeout_s(run, work);
     const bool may_wait_in_queue = run.message_s > 0 && work.done_s <= timeout_s;

@@ -67,7 +67,7 @@ void add_transfers(const CheckedRun& run, const Assignment& work, double latency
   double bits = 0;
   for (const HistoryRow& range : work.ranges) bits += run.costs.bits(range);
   if (work.began_s != kNoTime && !run.has_own_clocks)
-    loads.to_miners.add(work, work.sent_s + latency_s, work.began_s, bits);
+    loads.to_miners.add(work, work.departed_s() + latency_s, work.began_s, bits);
   if (shows_upload(run, work))
     loads.from_miners.add(
         work, work.done_s + latency_s, work.arrived_s,
@@ -79,7 +79,8 @@ void check_links_of_miners(const CheckedRun& run, const LawCheck& law) {
   for (const Assignment& work : run.messages()) {
     const double latency_s = run.population.latency_s[work.miner];
     if (!run.has_own_clocks)
-      law.expect(not_after(work.sent_s + latency_s, work.began_s), "an assignment takes its latency", work, latency_s);
+      law.expect(not_after(work.departed_s() + latency_s, work.began_s), "an assignment takes its latency", work,
+                 latency_s);
     if (shows_upload(run, work))
       law.expect(not_after(work.done_s + latency_s, work.arrived_s), "an update takes its latency", work, latency_s);
     add_transfers(run, work, latency_s, loads[work.miner]);

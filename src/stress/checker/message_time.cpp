@@ -11,7 +11,7 @@ namespace {
 void check_handling(const CheckedRun& run, const Assignment& work, const LawCheck& law) {
   const double least_s = run.population.latency_s[work.miner] + (run.is_tree ? 3 : 1) * run.message_s;
   if (!run.has_own_clocks)
-    law.expect(not_after(work.sent_s + least_s, work.began_s), "sending a message takes its time", work, least_s);
+    law.expect(not_after(work.departed_s() + least_s, work.began_s), "sending a message takes its time", work, least_s);
   law.expect(not_after(work.done_s + least_s, work.arrived_s), "receiving a message takes its time", work, least_s);
 }
 
@@ -27,7 +27,7 @@ void check_load(const CheckedRun& run, const CheckedRound& round, const LawCheck
   for (const Wait& wait : round.waits)
     for (const Assignment* work : wait.assignments) {
       if (work->began_s != kNoTime && !run.has_own_clocks)
-        messages.push_back({work->sent_s, work->began_s - run.population.latency_s[work->miner]});
+        messages.push_back({work->departed_s(), work->began_s - run.population.latency_s[work->miner]});
       if (work->arrived_s == kNoTime) continue;
       messages.push_back({work->arrived_s - run.message_s, work->arrived_s});
       law.expect(not_after(last_s + run.message_s, work->arrived_s), "responses are handled one at a time", *work,

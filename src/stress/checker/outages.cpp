@@ -9,7 +9,7 @@ void check_work_while_down(const CheckedRun& run, const Assignment& work, const 
   const MinerOutages& outages = run.outages[work.miner];
   // Of a miner's own hops in a tree, only the latency is certain.
   const double latency_s = run.population.latency_s[work.miner];
-  const double first_s = run.is_tree ? work.began_s - latency_s : work.sent_s;
+  const double first_s = run.is_tree ? work.began_s - latency_s : work.departed_s();
   const double fails_s = outages.failed.first_s(first_s + slack_s(first_s));
   if (work.began_s != kNoTime && !run.has_own_clocks)
     law.expect(not_after(work.began_s, fails_s), "a miner that is down receives nothing", work, fails_s);
@@ -46,8 +46,7 @@ void check_named_cause(const CheckedRun& run, const Assignment& work, const LawC
 
 void check_absent_get_no_work(const CheckedRun& run, const Assignment& work, const LawCheck& law) {
   // In these cases, time passes between the plan of a round and the messages that the history shows.
-  const bool is_delayed =
-      !run.is_asynchronous && (!run.is_simulated || run.is_secure || run.has_own_clocks || run.has_setups);
+  const bool is_delayed = !run.is_asynchronous && (!run.is_simulated || run.is_secure || run.has_own_clocks);
   const double planned_s = is_delayed ? run.rounds[work.round - 1].began_s : work.sent_s;
   const double back_s = run.outages[work.miner].away.end_s(std::min(planned_s, work.sent_s));
   law.expect(not_after(back_s, std::max(planned_s, work.sent_s)), "a miner that has left gets no work", work, back_s);

@@ -19,7 +19,6 @@ class PathCheck {
     check_absent_causes();
     // The history shows neither the other phases of a masked sum nor the end of a leader, and outages may be too many.
     if (run_.is_secure || round_.is_void || run_.outages.empty() || round_.waits.empty()) return;
-    if (run_.has_setups) return;
     if (!run_.updates_wait) check_computing_of_all();
     if (!round_.sums.empty()) check_time_of_sums();
     if (run_.is_asynchronous || run_.is_dispatched) {

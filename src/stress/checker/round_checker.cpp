@@ -17,21 +17,13 @@ void check_form(const experiment::ExperimentConfig& config, const RunTables& tab
   for (const HistoryRow& row : tables.history) {
     law.expect(row.miner < tables.miners.size() && row.round >= 1 && row.round <= tables.rounds.size(),
                "a row names a miner and a finished round", row);
-    law.expect(std::isfinite(row.sent_s + row.ended_s) && !std::isnan(row.began_s + row.done_s + row.arrived_s),
+    law.expect(std::isfinite(row.departed_s() + row.ended_s) && !std::isnan(row.began_s + row.done_s + row.arrived_s),
                "an assignment was sent and has ended", row);
   }
   for (const RoundRow& round : tables.rounds)
     if (round.leader)
       law.expect_between(*round.leader + 1.0, 1, static_cast<double>(config.validator_count()),
                          "a leader is a validator", {});
-}
-
-// These laws need to know when the coordinator has made each assignment.
-void check_times_of_coordinator(const CheckedRun& run, CheckReport& report) {
-  check_message_time(run, {report, Law::capacity});
-  check_waits(run, {report, Law::waits});
-  check_heartbeats(run, {report, Law::waits});
-  check_waits_for_sums(run, {report, Law::waits});
 }
 
 }  // namespace
@@ -73,11 +65,14 @@ CheckReport check_rounds(const experiment::ExperimentConfig& config, const RunTa
   check_setups(run, {report, Law::cause});
   check_capacity(run, {report, Law::capacity});
   check_links(run, {report, Law::capacity});
+  check_message_time(run, {report, Law::capacity});
   check_outages(run, {report, Law::outages});
   check_cuts(run, {report, Law::outages});
   check_held_results(run, {report, Law::outages});
   check_leaders(run, {report, Law::outages});
-  if (!run.has_setups) check_times_of_coordinator(run, report);
+  check_waits(run, {report, Law::waits});
+  check_heartbeats(run, {report, Law::waits});
+  check_waits_for_sums(run, {report, Law::waits});
   check_votes(run, {report, Law::waits});
   check_shards(run, {report, Law::shards});
   check_blame(run, {report, Law::blame});

@@ -45,8 +45,14 @@ struct HistoryRow {
   std::uint64_t first_shard = 0, shards = 0;
   double sent_s = 0, began_s = kNoTime, done_s = kNoTime, arrived_s = kNoTime, ended_s = 0;
   Outcome outcome = Outcome::counted;
-  bool is_dropped =
-      false;  ///< set by the checker: it arrived in time, but was censored, lacked its sum, or its round was void
+  double setup_s = 0;
+
+  // The checker sets these two.
+  bool is_dropped = false;  ///< it arrived in time, but was censored, lacked its sum, or its round was void
+  double timed_from_s = 0;  ///< when its deadline began, unless it has waited behind another chunk
+
+  /// When it left the coordinator, unless it is held.
+  [[nodiscard]] double departed_s() const { return sent_s + setup_s; }
 };
 
 /// A row of rounds.csv.

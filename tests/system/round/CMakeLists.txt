@@ -5,7 +5,7 @@ target_include_directories(random_rounds PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_link_libraries(random_rounds PRIVATE stakemine_test_program stakemine_test_options stakemine::stress)
 target_compile_definitions(random_rounds PRIVATE STAKEMINE_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 stakemine_use_test_headers(random_rounds stakemine_run_test_headers)
-# 4,371 cases try each pair of features once. Sanitizers make that too slow.
+# These cases try each pair of features once. Sanitizers make that too slow.
 set(round_cases 4371)
 if(STAKEMINE_SANITIZE)
   set(round_cases 100)

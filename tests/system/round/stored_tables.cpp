@@ -39,7 +39,8 @@ checker::HistoryRow history_row(const config::CsvReader& table) {
           .done_s = time_s("done_s"),
           .arrived_s = time_s("arrived_s"),
           .ended_s = time_s("ended_s"),
-          .outcome = static_cast<checker::Outcome>(outcome - checker::kOutcomeNames.begin())};
+          .outcome = static_cast<checker::Outcome>(outcome - checker::kOutcomeNames.begin()),
+          .setup_s = cell(table, "setup_s").value_or(0)};
 }
 
 checker::PathRow path_row(const config::CsvReader& table) {

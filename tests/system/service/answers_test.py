@@ -3,7 +3,6 @@
 
 import json
 import shutil
-import subprocess
 import sys
 import unittest
 
@@ -59,6 +58,23 @@ class Runs(ServiceCase):
         for change, words in changes.items():
             self.assertIn(words, self.command("run", config, *(f"--set={part}" for part in change.split())))
 
+    def test_outages_can_overload_the_miners(self):
+        (self.folder / "log.csv").write_text("submit,duration_s\n" + "".join(f"{at / 3},1\n" for at in range(3000)))
+        lengths = {"type": "csv", "path": "log.csv", "column": "duration_s"}
+        miners = [{"name": "up", "count": 2}, {"name": "away", "count": 2}]
+        faults = {"churn": [{"groups": ["away"], "effect": "leave", "from": 200}]}
+        for dispatch in SHARED, {"steal": False}:
+            config = service({"column": "submit"}, lengths, miners, dispatch, faults=faults)
+            config["protocol"]["deadline"] = 5
+            self.assertIn("overloaded", self.command("run", config))
+            self.assertGreater(self.stored("summary.json")["response_time"]["load"]["factor"], 1.2)
+            config["protocol"]["dispatch"] = SHARED
+            self.assert_near(self.response_times(config)["load"]["factor"], 3 / (2 + 2 * 0.2), 0.01)
+
+    def test_a_thousand_requests_can_be_on_their_way_to_one_core(self):
+        config = service({"gap": 2e-4}, 1e-4, [{"latency": 0.1}], requests=5000)
+        self.assertAlmostEqual(self.response_times(config)["p99_s"], 0.2 + 1e-4, places=4)
+
     def test_the_wait_for_a_link_counts_as_waiting(self):
         config = service({"rate": 0.5}, 0, [{"bandwidth": "1 Mbit/s"}], requests=20_000)
         times = self.response_times(config, "--set", "/task/shard_size=125kB")
@@ -110,15 +126,16 @@ class Runs(ServiceCase):
             self.assertIn("passed", said)
 
     def test_the_checker_finds_a_request_that_begins_before_it_arrives(self):
-        def complaints():
-            return subprocess.run([CHECKER, "--folder", self.folder / "out"], capture_output=True, text=True, check=False)
-
         self.command("run", service({"gap": 2}, 1, [{"count": 2}], requests=5), "--history")
-        self.assertEqual(complaints().returncode, 0)
-        config = self.stored("config.json")
-        config["task"]["arrivals"]["gap"] = 2.5
-        (self.folder / "out/config.json").write_text(json.dumps(config))
-        self.assertIn("no request is sent before it arrives", complaints().stdout)
+        self.assertEqual(self.complaints(CHECKER), "")
+        said = self.complaints(CHECKER, lambda config: config["task"]["arrivals"].update(gap=2.5))
+        self.assertIn("no request is sent before it arrives", said)
+
+    def test_the_checker_finds_a_backup_while_a_request_waits(self):
+        self.command("run", service({"gap": 2}, 1, [{"count": 2}], SHARED | {"backups": 1}, 5), "--history")
+        self.assertEqual(self.complaints(CHECKER), "")
+        said = self.complaints(CHECKER, lambda config: config["task"]["arrivals"].update(gap=0.1))
+        self.assertIn("backups begin when no shard waits", said)
 
 
 class Studies(ServiceCase):

@@ -58,5 +58,13 @@ class ServiceCase(unittest.TestCase):
         self.command("run", config, "--quiet", *flags)
         return self.stored("summary.json")["response_time"]
 
+    def complaints(self, checker, change=lambda config: None):
+        """Returns what the checker says about the last run, if its config had had this change."""
+        config = self.stored("config.json")
+        change(config)
+        (self.folder / "out/config.json").write_text(json.dumps(config))
+        ended = subprocess.run([checker, "--folder", self.folder / "out"], capture_output=True, text=True, check=False)
+        return ended.stdout + ended.stderr if ended.returncode else ""
+
     def assert_near(self, got, expected, tolerance):
         self.assertAlmostEqual(got / expected, 1, delta=tolerance, msg=f"{got}, expected {expected}")

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """An image or input that each miner fetches once. Usage: setup_test.py PROGRAM RANDOM_ROUNDS"""
 
-import json
-import subprocess
 import sys
 import unittest
 
@@ -134,16 +132,33 @@ class SetUp(ServiceCase):
             config = batch([{"count": 3}], 6, protocol, size=1e6, time=0.1)
             self.assertIn("passed", self.command("stress", config, "--duration", "1s"))
 
-    def test_the_checker_finds_work_before_its_end(self):
-        def complaints():
-            return subprocess.run([CHECKER, "--folder", self.folder / "out"], capture_output=True, text=True, check=False)
+    def test_the_history_has_the_wait_for_it(self):
+        for protocol in {}, {"dispatch": {"chunk": 4}}:
+            self.summary(batch([{"count": 1}], 4, protocol, rounds=2), "--history")
+            times = [[round(float(row[name]), 2) for name in ("sent_s", "setup_s")] for row in self.table("history.csv")]
+            self.assertEqual(times, [[0, 8 + 7], [8 + 7 + 4, 0]])
 
+    def test_the_checker_finds_work_before_its_end(self):
         self.summary(batch([{"count": 1}], 4, {}), "--history")
-        self.assertEqual(complaints().returncode, 0)
-        config = self.stored("config.json")
-        config["task"]["setup"]["time"] = 20
-        (self.folder / "out/config.json").write_text(json.dumps(config))
-        self.assertIn("no miner works before its set-up can have ended", complaints().stdout)
+        self.assertEqual(self.complaints(CHECKER), "")
+        said = self.complaints(CHECKER, lambda config: config["task"]["setup"].update(time=20))
+        self.assertIn("no miner works before its set-up can have ended", said)
+
+    def test_the_checker_finds_a_deadline_that_does_not_begin_after_it(self):
+        rules = ({}, "a wait ends at its purpose or its deadline"), ({"dispatch": {"chunk": 9}}, "only at its deadline")
+        for protocol, rule in rules:
+            for faults in {}, outage("crash", 0):
+                with self.subTest(protocol=protocol, faults=faults):
+                    limits = {"deadline": 3, "reassign": 0}
+                    self.summary(batch([{"name": "a"}], 9, protocol | limits, size=0, faults=faults), "--history")
+                    self.assertEqual(self.complaints(CHECKER), "")
+                    self.assertIn(rule, self.complaints(CHECKER, lambda config: config["protocol"].update(deadline=4)))
+
+    def test_the_checker_finds_one_that_is_repeated_without_a_failure(self):
+        self.summary(batch([{"name": "a"}], 2, {"deadline": 4}, rounds=4, faults=outage("crash", 17.5, 18)), "--history")
+        self.assertEqual(self.complaints(CHECKER), "")
+        said = self.complaints(CHECKER, lambda config: config["faults"]["churn"][0].update(effect="pause"))
+        self.assertIn("a miner keeps its set-up until it fails", said)
 
     def test_features_that_lack_it_are_refused(self):
         for change in "/protocol/mode=asynchronous", "/exchange/type=tree", "/exchange/type=all_reduce":
