@@ -76,6 +76,11 @@ std::optional<Request> CollectSums::on_responses(RoundState& round, const engine
   return std::nullopt;
 }
 
+// In a tree, a miner can fail and come back while the request is on its way to the miner's aggregator.
+bool CollectSums::has_restarted_before_request(const MinerSum& sum) const {
+  return sum.record.began != kNever && !parts_.exchange.held()->has_model(sum.miner, sum.record.began);
+}
+
 void CollectSums::remove_results_without_sum(RoundState& round, VirtualTime now) {
   for (const MinerSum& sum : sums_) {
     const bool is_late_or_lost = sum.record.outcome == WorkOutcome::late || sum.record.outcome == WorkOutcome::lost;
@@ -86,7 +91,8 @@ void CollectSums::remove_results_without_sum(RoundState& round, VirtualTime now)
   static constexpr AssignmentRecord kDestroyed{.outcome = WorkOutcome::down, .is_missed = true};
   std::vector<std::size_t> kept;
   for (std::size_t update = 0; update < round.plan.size(); ++update) {
-    const MinerSum* const sum = sum_of_update_[update];
+    const MinerSum*& sum = sum_of_update_[update];
+    if (sum != nullptr && has_restarted_before_request(*sum)) sum = nullptr;
     const AssignmentRecord& record = sum != nullptr ? sum->record : kDestroyed;
     if (record.outcome != WorkOutcome::counted) {
       record_lost_result(round, update, record, now);

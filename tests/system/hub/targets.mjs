@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Measures how fast the hub is, for the table in docs/reference/performance.md. It asserts no time.
+// Measures how fast the hub is. It asserts no time.
 //   node tests/system/hub/targets.mjs build/release/tools/stakemine/stakemine
 import {linkSync, mkdirSync, readFileSync, statSync, writeFileSync} from 'node:fs';
 import {get} from 'node:http';

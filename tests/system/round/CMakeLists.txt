@@ -13,10 +13,14 @@ endif()
 stakemine_add_counted_test(Round.RandomConfigsObeyTheLaws 100 ${round_cases}
   $<TARGET_FILE:random_rounds> --cases)
 
-add_test(NAME Round.AVoteMayOutliveItsLeader
-  COMMAND sh -c "\"$1\" run \"$2\" --history --quiet --force --out late_vote && \"$3\" --folder late_vote" -
-          $<TARGET_FILE:stakemine> ${CMAKE_CURRENT_SOURCE_DIR}/late_vote.json $<TARGET_FILE:random_rounds>)
-set_tests_properties(Round.AVoteMayOutliveItsLeader PROPERTIES LABELS random)
+function(add_checked_run name config)
+  add_test(NAME ${name}
+    COMMAND sh -c "\"$1\" run \"$2\" --history --quiet --force --out ${config} && \"$3\" --folder ${config}" -
+            $<TARGET_FILE:stakemine> ${CMAKE_CURRENT_SOURCE_DIR}/${config}.json $<TARGET_FILE:random_rounds>)
+  set_tests_properties(${name} PROPERTIES LABELS random)
+endfunction()
+add_checked_run(Round.AVoteMayOutliveItsLeader late_vote)
+add_checked_run(Round.AGoodbyeIsNoSignOfAQuorum last_leaver)
 
 set(round_python python3 -B ${CMAKE_CURRENT_SOURCE_DIR})
 add_test(NAME Round.ComparedRunsObeyTheLaws COMMAND ${round_python}/compared_runs_test.py $<TARGET_FILE:stakemine>)

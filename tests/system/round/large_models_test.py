@@ -86,6 +86,12 @@ class Sums(unittest.TestCase):
         self.assertIn("8 % of the shards were accepted and then lost", warnings(result))
         self.assertAlmostEqual(result.column("miners", "reward")[2] / 1e9, 5 / 55)
 
+    def test_a_restart_destroys_results_while_the_request_for_their_sum_travels_to_an_aggregator(self):
+        tree = {"type": "tree", "aggregators": 1, "latency": 2}
+        result = run({"accumulate": True, "deadline": 30}, exchange=tree, faults=outage("crash", 19.5, 20))
+        self.assertEqual([round(float(row["sent_s"])) for row in result.tables["history"] if row["shards"] == "0"], [19] * 3)
+        self.assertEqual(figures(result)[2], 10)
+
     def test_a_crash_costs_a_deadline_and_a_goodbye_ends_the_wait(self):
         for effect, round_s in (("crash", 31), ("leave", 12)):
             self.assertEqual(figures(run(SUMS | {"deadline": 20}, faults=outage(effect, 11.5)))[::2], (round_s, 10))
