@@ -55,7 +55,9 @@ std::optional<MinerIndex> show_waits(const StoredRun& run, const ShowOptions& op
     });
   const std::optional<MinerIndex> last = waits.slowest.miner;
   const double whole_s = std::accumulate(waits.times_s.begin(), waits.times_s.end(), 0.0);
-  if (!has_table || (options.round && waits.rounds == 0)) {
+  if (run.result.summary.response_time) {
+    out << "A service has no critical path.\n";
+  } else if (!has_table || (options.round && waits.rounds == 0)) {
     out << "The folder does not record what was waited for.\n";
   } else if (options.round) {
     out << wrapped_text(fmt::format("Round {} took {}{}.", format_count(*options.round), format_duration(whole_s),

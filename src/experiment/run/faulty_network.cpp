@@ -163,15 +163,4 @@ std::vector<double> FaultyNetwork::absent_s(VirtualTime end) const {
   return total_s;
 }
 
-// Outages with different effects may overlap, and are taken to be independent.
-std::vector<double> FaultyNetwork::up_shares(VirtualTime end) const {
-  using enum network::WhenDown;
-  if (!known_ || end == VirtualTime{}) return {};
-  std::vector<double> shares(population_.size(), 1);
-  for (MinerIndex miner = 0; miner < population_.size(); ++miner)
-    for (const network::WhenDown effect : {crash, leave, pause})
-      shares[miner] *= 1 - seconds(known_->time_down(miner, effect, {{}, end})) / seconds(end);
-  return shares;
-}
-
 }  // namespace stakemine::experiment

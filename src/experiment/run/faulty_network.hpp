@@ -52,8 +52,6 @@ class FaultyNetwork {
   [[nodiscard]] network::MessageFaults* of_messages() { return messages_ ? &*messages_ : nullptr; }
   /// For each group, the sum of the times for which its miners had left, up to `end`.
   [[nodiscard]] std::vector<double> absent_s(VirtualTime end) const;
-  /// For each miner, the share of the time until `end` in which it was up. It is empty without churn.
-  [[nodiscard]] std::vector<double> up_shares(VirtualTime end) const;
   /// Notes the outages that strike without hitting an assignment: miners that leave, and validators and aggregators,
   /// which are on duty all the time. Call it at the end of the run.
   void note_absences(VirtualTime end, std::uint32_t aggregators) const;

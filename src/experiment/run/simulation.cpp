@@ -14,6 +14,7 @@
 #include "experiment/summary/places.hpp"
 #include "experiment/summary/service.hpp"
 #include "experiment/summary/shared_links.hpp"
+#include "tasks/setup_of_task.hpp"
 
 #include <utility>
 
@@ -247,8 +248,11 @@ void Simulation::collect_tree() {
 void Simulation::collect_faults() {
   const VirtualTime end{duration_from_seconds(run_.totals["virtual_time_s"].last)};
   if (config_.prices) run_.absent_s = faulty_.absent_s(end);
-  if (run_.service)
-    run_.up_shares = faulty_.up_shares(VirtualTime{duration_from_seconds(run_.service->totals.arrivals_s)});
+  if (run_.service && faulty_.of_miners() != nullptr) {
+    const VirtualTime last_arrival{duration_from_seconds(run_.service->totals.arrivals_s)};
+    run_.working_shares =
+        working_shares(*faulty_.of_miners(), network_.population, tasks::setup_of(config_.task), last_arrival);
+  }
   faulty_.note_absences(end, parts_.tree != nullptr ? parts_.tree->shape().aggregators() : 0);
   run_.messages = faulty_.tally();
   run_.faults_by_request = faulty_.faults_by_request();

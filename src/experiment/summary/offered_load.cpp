@@ -29,7 +29,7 @@ class ServiceLoads {
     const auto compare = [&load](const char* part, double factor) {
       if (factor > load.factor) load = {.part = part, .factor = factor};
     };
-    if (!load.is_overload() && !run_.up_shares.empty()) compare("available_miners", factor_with_outages());
+    if (!load.is_overload() && !run_.working_shares.empty()) compare("available_miners", factor_with_outages());
     if (run_.hub) {
       compare("hub_link", std::max(hub_sends_requests_s(), run_.hub->busy_to_hub_s) / window_s_);
       compare("coordinator",
@@ -123,9 +123,14 @@ class ServiceLoads {
     return {.part = "miners", .factor = factor_of_all_miners(limits, [](MinerIndex) { return 1.0; })};
   }
 
-  // The requests of a miner that is down go to the others, so only the sum counts.
+  // The requests of a miner that is down go to the others, so only the sum counts. Unless the traffic is a log, it
+  // would go on at its rate, without the miners that are gone.
   [[nodiscard]] double factor_with_outages() const {
-    return factor_of_all_miners(Limits::all, [this](MinerIndex miner) { return run_.up_shares[miner]; });
+    const bool goes_on = !replays_log(config_);
+    return factor_of_all_miners(Limits::all, [&](MinerIndex miner) {
+      const WorkingShare& working = run_.working_shares[miner];
+      return goes_on && working.is_gone ? 0 : working.share;
+    });
   }
 
   [[nodiscard]] OfferedLoad of_busiest_miner(Limits limits) const {

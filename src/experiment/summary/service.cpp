@@ -56,7 +56,8 @@ std::string short_window_warning(const Network& network, const NetworkRun& run, 
   constexpr double kNotableWaiting = 0.05;
   if (report.load.is_overload() || report.waiting_share < kNotableWaiting) return {};
   if (tasks::setup_of(network.config.task) != nullptr)
-    return "the first requests wait for the miners' set-up, so the response times depend on the number of requests";
+    return "the first requests wait for the miners' set-up, so the response times depend on the number of requests; "
+           "for those of a running service, raise /task/shards";
   if (replays_log(network.config)) return {};
   const double window_s = run.service->totals.arrivals_s / static_cast<double>(run.totals.rounds());
   if (window_s >= kMinResponsesInWindow * report.mean_s->value_or(0)) return {};

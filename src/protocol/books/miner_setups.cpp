@@ -33,6 +33,10 @@ bool MinerSetups::is_needed(MinerIndex miner, VirtualTime now) const {
   return progress_[miner].ready > now || is_back_from_failure(miner, now);
 }
 
+bool MinerSetups::has_any_ended(VirtualTime now) const {
+  return std::ranges::any_of(progress_, [now](const Progress& progress) { return progress.ready <= now; });
+}
+
 MinerSetups::Download MinerSetups::begin(MinerIndex miner, VirtualTime now) {
   Progress& progress = progress_[miner];
   if (now >= progress.lost) {

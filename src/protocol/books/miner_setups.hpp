@@ -25,6 +25,8 @@ class MinerSetups {
   [[nodiscard]] Duration time() const { return duration_from_seconds(cost_.time_s); }
   /// Whether an assignment must wait. It need not if the miner was ready and is down now, which nobody knows yet.
   [[nodiscard]] bool is_needed(MinerIndex miner, VirtualTime now) const;
+  /// Whether the latest set-up of some miner has ended by now.
+  [[nodiscard]] bool has_any_ended(VirtualTime now) const;
   /// Returns the miner's first crash or leave since its latest set-up began, or kNever.
   [[nodiscard]] VirtualTime lost_at(MinerIndex miner) const { return progress_[miner].lost; }
   [[nodiscard]] bool is_back_from_failure(MinerIndex miner, VirtualTime now) const {

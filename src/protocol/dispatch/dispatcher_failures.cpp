@@ -70,15 +70,17 @@ void Dispatcher::on_deadline(WorkerIndex index) {
   queue_->on_unavailable(workers_[index].place);
   wake_idle_workers();
 
-  // Find out when the worker can work again: from its heartbeats if it sends any, and otherwise from a probe.
+  const bool may_meet_next_deadline = has_halved || !in_flight_.is_too_slow(oldest);
+  look_for_return(index, /*is_worth_a_probe=*/may_meet_next_deadline);
+}
+
+void Dispatcher::look_for_return(WorkerIndex index, bool is_worth_a_probe) {
   const bool has_heartbeats = parts_.silences.has_value();
   if (has_heartbeats) {
     await_return(index);
     return;
   }
-  if (!detector_.deserves_probe(index)) return;
-  const bool may_meet_next_deadline = has_halved || !in_flight_.is_too_slow(oldest);
-  if (may_meet_next_deadline && !queue_->is_settled()) send_probe(index);
+  if (is_worth_a_probe && detector_.deserves_probe(index) && !queue_->is_settled()) send_probe(index);
 }
 
 bool Dispatcher::hold_back_if_suspicious(WorkerIndex index) {
@@ -123,7 +125,8 @@ void Dispatcher::on_absence(WorkerIndex index) {
   cancel_probe(index);
 
   // Give the worker new work if it has failed and is back. Otherwise, only the idle workers get work.
-  const bool has_failed = !lost.empty() || detector_.is_overdue(index);
+  const bool has_lost_setup = awaited_setups_.end(index, /*is_ready=*/false);
+  const bool has_failed = !lost.empty() || has_lost_setup || detector_.is_overdue(index);
   await_absent_miner(index);  // This may mark the worker as away.
   if (has_failed && !detector_.is_away(index)) {
     resume(index);

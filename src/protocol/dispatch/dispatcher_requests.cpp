@@ -23,6 +23,36 @@ void Dispatcher::admit_requests() {
   post_->remind({.key = DispatchTimer{DispatchTimer::Event::arrival}.key(), .due = requests_->next_arrival()});
 }
 
+// After the last arrival, a miner that keeps failing its set-up is out. The round would otherwise never end.
+void Dispatcher::await_setup(WorkerIndex index) {
+  const Worker& worker = workers_[index];
+  queue_->on_unavailable(worker.place);
+  const bool keeps_failing = awaited_setups_.attempts(index) > detector_.patience();
+  if (keeps_failing && requests_->next_arrival() == kNever) {
+    workers_.set_readiness(index, Readiness::out);
+    return;
+  }
+  workers_.set_readiness(index, Readiness::expected);
+  awaited_setups_.begin(index);
+  post_->await_setup(actor_of(worker.miner), /*key=*/index);
+  detector_.watch_for_absence(index, /*from=*/now_, now_);
+}
+
+void Dispatcher::on_setup_ended(std::uint32_t key, bool is_ready, VirtualTime now) {
+  now_ = now;
+  const WorkerIndex index = key;
+  const bool has_waited = awaited_setups_.end(index, is_ready);
+  const bool is_next_event = has_waited && detector_.is_responsive(index);  // Others are probed or awaited already.
+  if (is_next_event && is_ready) {
+    resume(index);
+  } else if (is_next_event && workers_[index].open == 0) {
+    detector_.miss_deadline(index, now);
+    update_usable(index);
+    look_for_return(index, /*is_worth_a_probe=*/true);
+  }
+  check_end();
+}
+
 void Dispatcher::push_requests(std::uint32_t place) {
   const WorkQueue::Requester miner{place, WorkQueue::Reach::allocated};
   while (queue_->has_work_for(miner)) {

@@ -31,14 +31,13 @@ Conversation& SetupGate::around(Conversation& inner) {
 void SetupGate::begin(Post& post, VirtualTime now) {
   post_ = &post;
   now_ = now;
+  has_ready_miner_ = setups_.has_any_ended(now);
   inner_->begin(*this, now);
 }
 
 void SetupGate::send(Conversation& /*conversation*/, std::span<const Errand> errands) {
   for (const Errand& errand : errands) {
-    const MinerIndex miner = miner_of(errand.target);
-    const bool is_ready = !open_.contains(miner) && !setups_.is_needed(miner, now_);
-    if (is_ready || errand.kind == MessageKind::probe) {
+    if (!lacks_setup(miner_of(errand.target)) || errand.kind == MessageKind::probe) {
       enqueue(errand);
     } else {
       hold(errand);
@@ -61,28 +60,36 @@ void SetupGate::post_outgoing() {
 
 void SetupGate::hold(const Errand& errand) {
   const MinerIndex miner = miner_of(errand.target);
+  open_setup(miner, errand.rank).held.push_back(errand);
+  places_[errand.slot] = Place::held;
+  held_miners_[errand.slot] = miner;
+  inner_->on_held(errand, now_);
+}
+
+void SetupGate::await_setup(engine::ActorId node, std::uint32_t key) {
+  open_setup(miner_of(node), /*rank=*/key).waiting_keys.insert(key);
+  post_outgoing();
+}
+
+SetupGate::OpenSetup& SetupGate::open_setup(MinerIndex miner, std::uint64_t rank) {
   const auto [entry, is_new] = open_.try_emplace(miner);
   OpenSetup& setup = entry->second;
   const bool begins_again = !is_new && setups_.is_back_from_failure(miner, now_);
   if (begins_again) abandon(setup, MinerSetups::Hold::End::cut_off);
-  if (is_new || begins_again) begin_setup(setup, errand);
-  places_[errand.slot] = Place::held;
-  held_miners_[errand.slot] = miner;
-  setup.held.push_back(errand);
-  inner_->on_held(errand, now_);
+  if (is_new || begins_again) begin_setup(setup, miner, rank);
+  return setup;
 }
 
-void SetupGate::begin_setup(OpenSetup& setup, const Errand& first) {
-  const MinerIndex miner = miner_of(first.target);
+void SetupGate::begin_setup(OpenSetup& setup, MinerIndex miner, std::uint64_t rank) {
   setup.download = setups_.begin(miner, now_);
   setup.errand = errands_;
   setup.has_arrived = false;
   setup.ends = kNever;
-  enqueue({.target = first.target,
+  enqueue({.target = actor_of(miner),
            .slot = slot_of(miner),
            .tag = setup.download.tag,
            .bytes = setup.download.bytes,
-           .rank = first.rank,
+           .rank = rank,
            .is_served_by_node = false,
            .may_be_cancelled = true});
   if (deadline_) plan_check(setup, later(now_, setup.download.alone));
@@ -129,6 +136,13 @@ void SetupGate::release(MinerIndex miner) {
     enqueue(errand);
   }
   post_outgoing();
+  has_ready_miner_ = true;
+  report_end(setup, /*is_ready=*/true);
+}
+
+void SetupGate::report_end(const OpenSetup& setup, bool is_ready) {
+  for (const std::uint32_t key : setup.waiting_keys)
+    if (!inner_->is_complete()) inner_->on_setup_ended(key, is_ready, now_);
 }
 
 void SetupGate::on_overdue(const Errand& errand, Post& /*post*/, VirtualTime now) {
@@ -178,6 +192,7 @@ void SetupGate::give_up(MinerIndex miner) {
     places_[errand.slot] = Place::nowhere;
     inner_->on_overdue(errand, *this, now_);
   }
+  report_end(setup, /*is_ready=*/false);
 }
 
 void SetupGate::abandon(const OpenSetup& setup, MinerSetups::Hold::End end) {

@@ -6,6 +6,8 @@
 ///     it fails, or is lost:       they are overdue one deadline after it would have ended
 ///     the conversation ends:      the miner keeps what it has received, and goes on with its next errand
 ///
+/// A conversation may also await a set-up without an errand, and is then told when it has ended.
+///
 /// The conversation takes the gate for its post, and the post takes it for the conversation.
 #pragma once
 
@@ -15,6 +17,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <vector>
 
@@ -63,6 +66,7 @@ class SetupGate final : public Conversation, private Post {
     VirtualTime ends = kNever;  // or would have ended; is known once the download has arrived or failed
     VirtualTime next_check = kNever;
     std::vector<Errand> held{};
+    std::set<std::uint32_t> waiting_keys{};  // of await_setup()
   };
 
   void send(Conversation& conversation, std::span<const Errand> errands) override;
@@ -70,6 +74,10 @@ class SetupGate final : public Conversation, private Post {
   [[nodiscard]] std::optional<VirtualTime> really_done(const Conversation& conversation,
                                                        std::uint32_t slot) const override;
   [[nodiscard]] bool holds(std::uint32_t slot) const override { return places_[slot] == Place::held; }
+  [[nodiscard]] bool is_behind_with_setup(engine::ActorId node) const override {
+    return has_ready_miner_ && lacks_setup(miner_of(node));
+  }
+  void await_setup(engine::ActorId node, std::uint32_t key) override;
   void remind(const Reminder& reminder) override { post_->remind(reminder); }
   [[nodiscard]] engine::Context& context() override { return post_->context(); }
 
@@ -82,7 +90,13 @@ class SetupGate final : public Conversation, private Post {
   void enqueue(Errand errand);
   void post_outgoing();
   void hold(const Errand& errand);
-  void begin_setup(OpenSetup& setup, const Errand& first);
+  [[nodiscard]] bool lacks_setup(MinerIndex miner) const {
+    return open_.contains(miner) || setups_.is_needed(miner, now_);
+  }
+  /// Returns the miner's open set-up, and begins it if there is none or the miner has restarted.
+  [[nodiscard]] OpenSetup& open_setup(MinerIndex miner, std::uint64_t rank);
+  void begin_setup(OpenSetup& setup, MinerIndex miner, std::uint64_t rank);
+  void report_end(const OpenSetup& setup, bool is_ready);
   void release(MinerIndex miner);
   void plan_check(OpenSetup& setup, VirtualTime due);
   /// Finds out whether the set-up has failed, and gives it up if it is overdue.
@@ -98,6 +112,7 @@ class SetupGate final : public Conversation, private Post {
   Conversation* inner_ = nullptr;
   Post* post_ = nullptr;
   VirtualTime now_{};
+  bool has_ready_miner_ = false;
   std::vector<Place> places_;            // [inner slots]
   std::vector<MinerIndex> held_miners_;  // [inner slots] the target of a held errand
   std::map<MinerIndex, OpenSetup> open_;

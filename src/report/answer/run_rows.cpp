@@ -222,7 +222,8 @@ void add_model_rows(const JudgedRun& run, Findings& findings) {
     findings.add(
         "leakage", line,
         say("the coordinator can read {} of {} records", run.at("privacy/records_read"), run.at("privacy/records")));
-  findings.add("caution", line, "the noise follows from the seed, so this run's model is not private");
+  if (summary.privacy->noise_multiplier > 0)
+    findings.add("caution", line, "the noise follows from the seed, so this run's model is not private");
 }
 
 void add_security_rows(const JudgedRun& run, Findings& findings) {

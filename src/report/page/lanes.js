@@ -134,7 +134,8 @@ function lanesOption(colours, lanes, styles) {
 
 // It also names the time that no lane explains.
 function lanesGist(lanes) {
-  const {slowest} = summary.waits, {asked, awaited = 0} = data.timeline;
+  const slowest = summary.waits?.slowest ?? {};  // A service has no critical path.
+  const {asked, awaited = 0} = data.timeline;
   const withoutLane = awaited - lanes.filter((lane) => lane.is_awaited).length;
   const alsoAwaited = withoutLane > 0 ? ` and for ${plural(withoutLane, 'other miner')}` : '';
   const others = [['votes_s', 'The validators'], ['coordinator_s', 'The coordinator’s own work'], ['queue_s', 'Queues']]
@@ -143,7 +144,7 @@ function lanesGist(lanes) {
     lanes.length < summary.miners &&
         `${lanes.length} of ${plural(summary.miners, 'miner')}: the largest, and a spread of the others.`,
     asked < summary.miners && `${count(asked)} had work.`,
-    `The round took ${duration(summary.longest_round_s)}, and waited for those with ▸${alsoAwaited}.`,
+    summary.waits && `The round took ${duration(summary.longest_round_s)}, and waited for those with ▸${alsoAwaited}.`,
     isPerCore() && 'The height of work is the share of busy cores.',
     lanes.some((lane) => lane.is_partial) && 'Lanes with * may lack earlier work.',
     ...others.map(([key, name]) => `${name} took ${duration(slowest[key])}.`),

@@ -19,8 +19,9 @@ function showBusy(isBusy) {
 }
 
 // Joins the answers of several seeds, as a what-if page has them. A run lacks the key figure of a harm that it did
-// not have.
-function summary(runs) {
+// not have. A later seed without a finished round is left out.
+function summary(answers) {
+  const runs = answers.filter((run, seed) => seed === 0 || run.rounds > 0);
   const labels = [...new Set(runs.flatMap((run) => Object.keys(run.key_figures)))];
   const texts = (label) => {
     const seeds = runs.map((run) => run.key_figures[label] ?? ['none', 0]);

@@ -5,13 +5,18 @@
 const kMaxCrossCells = 400;
 const varyingAxes = () => axes.map((_, i) => i).filter((i) => axes[i].labels.length > 1);
 
-// The mean with half the width of its interval. An interval that was cut at a possible value keeps its longer side.
+// Writes an interval by its margin if the mean is in its middle, and else by its ends.
+function intervalText(write, mean, low, high) {
+  if (low === null || low === high) return '';
+  const isEven = Math.abs((high - mean) - (mean - low)) < 0.02 * (high - low);
+  return isEven ? ` ± ${write((high - low) / 2)}` : ` (${write(low)} to ${write(high)})`;
+}
+
 function meanWithMargin(measure, cell) {
   const write = writerOf(figureOf(measure));
   const [mean, low, high] = ['mean', 'student_low', 'student_high'].map((column) => at(measure, column, cell));
   if (mean === null) return data.failures[cell] || '–';
-  const margin = low === null ? 0 : Math.max(high - mean, mean - low);
-  const text = `${write(mean)}${margin > 0 ? ` ± ${write(margin)}` : ''}`;
+  const text = `${write(mean)}${intervalText(write, mean, low, high)}`;
   if (data.trade_off && data.failures[cell]) return `${text} (${data.failures[cell]})`;
   return data.failures[cell] ? `${text} (runs failed)` : withLoss(text, lossOf(measure, cell));
 }
@@ -23,7 +28,7 @@ function crossTable(measure) {
   const columns = axes[across].labels.map((head, k) => (
     {head, number: true, cell: (row) => meanWithMargin(measure, row * strides[down] + k * strides[across])}));
   return table({
-    caption: `${titleOf(measure)}: the mean over the seeds ± half its 95 % interval`,
+    caption: `${titleOf(measure)}: the mean over the seeds, with its 95 % interval`,
     label: `${word(measure.name)} by ${names.join(' and ')}`,
     rows: axes[down].labels.map((_, row) => row),
     columns: [{head: names.join(' / '), cell: (row) => axes[down].labels[row]}, ...columns],

@@ -70,6 +70,8 @@ struct ChunkRound {
   [[nodiscard]] double arrival_s(const Assignment& work) const {
     return work.first_shard < round.arrivals_s.size() ? round.arrivals_s[work.first_shard] : 0;
   }
+  /// Returns when the miner of a service may lack its set-up, for which no request waits once another miner is ready.
+  [[nodiscard]] std::vector<Periods::Period> times_without_setup(std::uint32_t miner) const;
   /// Whether the miner is known to belong to this round.
   [[nodiscard]] bool takes_part(std::uint32_t miner) const {
     return ends_of_miners.contains(miner) || always_may_work(run, miner);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Laws 1 and 4 for a service: no request begins before it arrives, and none waits without a reason.
 #include "stress/checker/chunks.hpp"
+#include "tasks/setup_of_task.hpp"
 
 namespace stakemine::stress::checker {
 namespace {
@@ -15,6 +16,22 @@ bool has_only_ready_workers(const ChunkRound& chunks) {
 }
 
 }  // namespace
+
+// Such a time begins with the round or with a failure, and certainly ends when the miner's next work is sent.
+std::vector<Periods::Period> ChunkRound::times_without_setup(std::uint32_t miner) const {
+  if (round.arrivals_s.empty() || tasks::setup_of(run.config.task) == nullptr) return {};
+  std::vector<Periods::Period> periods;
+  double from_s = round.began_s;
+  if (const auto found = of_miners.find(miner); found != of_miners.end() && !run.outages.empty()) {
+    for (const Assignment* work : found->second) {
+      if (work->began_s == kNoTime || work->departed_s() < from_s) continue;
+      periods.push_back({from_s, work->departed_s()});
+      from_s = run.outages[miner].failed.first_s(work->began_s);
+    }
+  }
+  if (from_s != kNoTime) periods.push_back({from_s, kNoTime});
+  return periods;
+}
 
 void check_arrivals(const CheckedRun& run, const LawCheck& law) {
   for (const CheckedRound& round : run.rounds) {
@@ -32,8 +49,12 @@ void check_arrivals(const CheckedRun& run, const LawCheck& law) {
 void check_waiting_requests(const ChunkRound& chunks, const LawCheck& law) {
   if (!chunks.rules.steal || !has_only_ready_workers(chunks)) return;
   double workers = 0;
-  for (std::uint32_t miner = 0; miner < chunks.run.population.size(); ++miner)
+  double all_ready_s = 0;
+  for (std::uint32_t miner = 0; miner < chunks.run.population.size(); ++miner) {
     workers += std::min(chunks.run.workers_of(miner), static_cast<double>(chunks.round.arrivals_s.size()));
+    for (const Periods::Period& unready : chunks.times_without_setup(miner))
+      all_ready_s = std::max(all_ready_s, unready.until_s);
+  }
   std::vector<double> sent_s, ended_s;
   for (const Assignment* work : chunks.first_work) {
     sent_s.push_back(work->sent_s);
@@ -47,7 +68,7 @@ void check_waiting_requests(const ChunkRound& chunks, const LawCheck& law) {
     if (attempts.empty()) continue;
     const Assignment& first = *attempts.front();
     const double arrival_s = chunks.arrival_s(first);
-    if (not_after(first.sent_s, arrival_s)) continue;
+    if (not_after(first.sent_s, arrival_s) || arrival_s < all_ready_s) continue;
     const double open = count_until(sent_s, arrival_s) - count_until(ended_s, arrival_s);
     law.expect(open >= workers, "a request waits only while all workers are busy", first, arrival_s);
   }

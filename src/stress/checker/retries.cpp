@@ -9,6 +9,8 @@ namespace {
 // Without heartbeats, a miner that has missed a deadline may be too slow. With them, its link may lose every message.
 bool is_fit_for_work(const ChunkRound& chunks, std::uint32_t miner) {
   if (!chunks.takes_part(miner)) return false;
+  const std::vector<Periods::Period> unready = chunks.times_without_setup(miner);
+  if (!unready.empty() && unready.back().until_s == kNoTime) return false;  // Its set-ups may have failed.
   if (chunks.failures_in_a_row(miner, kNoTime) == 0) return true;
   if (chunks.run.has_heartbeats) return !loses_by_chance(chunks.run.config.faults);
   return chunks.ends_of_miners.at(miner).first_miss_s == kNoTime;

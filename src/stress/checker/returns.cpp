@@ -22,9 +22,11 @@ Periods times_with_waiting_shards(const ChunkRound& chunks) {
   return Periods{std::move(periods)};
 }
 
-Periods times_with_chunks(const Chunks& chunks) {
-  std::vector<Periods::Period> periods;
-  for (const Assignment* work : chunks) periods.push_back({work->sent_s, work->ended_s + slack_s(work->ended_s)});
+Periods times_with_chunks_or_setups(const ChunkRound& chunks, std::uint32_t miner) {
+  std::vector<Periods::Period> periods = chunks.times_without_setup(miner);
+  if (const auto found = chunks.of_miners.find(miner); found != chunks.of_miners.end())
+    for (const Assignment* work : found->second)
+      periods.push_back({work->sent_s, work->ended_s + slack_s(work->ended_s)});
   return Periods{std::move(periods)};
 }
 
@@ -82,13 +84,13 @@ void check_idle_miners(const ChunkRound& chunks, const LawCheck& law) {
   const CheckedRun& run = chunks.run;
   const Periods waiting = times_with_waiting_shards(chunks);
   const bool may_park = run.has_sized_chunks && !has_equal_miners(run);
-  const Periods of_others = may_park ? times_with_chunks_or_probes(chunks) : times_with_chunks({});
+  const Periods of_others = may_park ? times_with_chunks_or_probes(chunks) : Periods{std::vector<Periods::Period>{}};
   for (std::uint32_t miner = 0; miner < run.population.size(); ++miner) {
     if (!chunks.takes_part(miner) || !chunks.may_steal(miner)) continue;
-    if (const auto found = chunks.of_miners.find(miner); found != chunks.of_miners.end() && !may_park) {
-      check_idle_miner(chunks, miner, waiting, times_with_chunks(found->second), law);
-    } else {
+    if (may_park) {
       check_idle_miner(chunks, miner, waiting, of_others, law);
+    } else {
+      check_idle_miner(chunks, miner, waiting, times_with_chunks_or_setups(chunks, miner), law);
     }
   }
 }

@@ -65,6 +65,9 @@ const along = (pointer, values) => ({pointer, values});
 const upTo = (count) => Array.from({length: count}, (_, i) => i + 1);
 
 const usual = {
+  'a service': () => expectIn(result('run', 'service', '--set=/task/shards=500'),
+      'Distribution of response times', 'Backlog over time', 'Who did what'),
+
   async 'each miner is compared with training alone and with pooled rows'() {
     const attackers = {count: 6, behavior: 'sign_flip'};  // They make the three models differ.
     const out = compared(4, {data: {type: 'make_classification', n_samples: 400}}, attackers);
@@ -132,7 +135,6 @@ const runs = {
   'verification': () => expectIn(shipped('verification'), 'Verification of updates'),
   'stake that changes': () => expectIn(shipped('networks/gonka'), 'Inequality over time'),
   'federated averaging': () => expectIn(shipped('federated-digits'), 'Accuracy on test rows'),
-  'a service': () => expectIn(shipped('service'), 'Distribution of response times', 'Backlog over time'),
   'a set-up': () => expectIn(
       result('run', {rounds: 2, task: {type: 'synthetic', setup: {time: 30}}, miners: [{count: 3}]}), 'set-up'),
   'a graph': () => expectIn(shipped('graph'), 'The graph and its load'),

@@ -11,6 +11,7 @@ from service_case import ServiceCase, exponential, service
 CHECKER = sys.argv.pop(1)
 SHARED = {"queue": "shared"}
 WHALE = [{"name": "whale", "stake": 6}, {"name": "small", "count": 4}]
+HALVES = [{"name": "up", "count": 2}, {"name": "down", "count": 2}]
 
 
 def erlang_case(miners=10, requests=20_000):
@@ -58,18 +59,31 @@ class Runs(ServiceCase):
         for change, words in changes.items():
             self.assertIn(words, self.command("run", config, *(f"--set={part}" for part in change.split())))
 
+    def load(self, config):
+        return self.response_times(config)["load"]["factor"]
+
     def test_outages_can_overload_the_miners(self):
         (self.folder / "log.csv").write_text("submit,duration_s\n" + "".join(f"{at / 3},1\n" for at in range(3000)))
         lengths = {"type": "csv", "path": "log.csv", "column": "duration_s"}
-        miners = [{"name": "up", "count": 2}, {"name": "away", "count": 2}]
-        faults = {"churn": [{"groups": ["away"], "effect": "leave", "from": 200}]}
-        for dispatch in SHARED, {"steal": False}:
-            config = service({"column": "submit"}, lengths, miners, dispatch, faults=faults)
+        for effect in "crash", "leave", "pause":
+            faults = {"churn": [{"groups": ["down"], "effect": effect, "from": 200}]}
+            config = service({"column": "submit"}, lengths, HALVES, SHARED, faults=faults)
             config["protocol"]["deadline"] = 5
-            self.assertIn("overloaded", self.command("run", config))
-            self.assertGreater(self.stored("summary.json")["response_time"]["load"]["factor"], 1.2)
-            config["protocol"]["dispatch"] = SHARED
-            self.assert_near(self.response_times(config)["load"]["factor"], 3 / (2 + 2 * 0.2), 0.01)
+            self.assert_near(self.load(config), 3 / (2 + 2 * 0.2), 0.01)
+        self.assertIn("that they can do between their outages", self.command("run", config))
+
+    def test_miners_that_are_gone_do_not_count_for_traffic_that_goes_on(self):
+        for dispatch in SHARED, {"steal": False}:
+            config = service({"gap": 0.4}, 1, HALVES, dispatch, 2500, faults={"churn": [{"groups": ["down"], "from": 900}]})
+            config["protocol"]["deadline"] = 5
+            self.assert_near(self.load(config), 2.5 / 2, 0.01)
+
+    def test_the_set_up_after_an_outage_is_no_time_for_work(self):
+        faults = {"churn": [{"groups": ["down"], "from": 100, "until": 200}]}
+        config = service({"gap": 0.5}, 1, HALVES, SHARED, 2000, faults=faults)
+        config["protocol"]["deadline"] = 5
+        config["task"]["setup"] = {"time": 50}
+        self.assert_near(self.load(config), 2 / (2 + 2 * 0.85), 0.01)
 
     def test_a_thousand_requests_can_be_on_their_way_to_one_core(self):
         config = service({"gap": 2e-4}, 1e-4, [{"latency": 0.1}], requests=5000)

@@ -106,6 +106,29 @@ class SetUp(ServiceCase):
             config["task"]["setup"] = {"time": 10}
             self.assertAlmostEqual(self.response_times(config)["mean_s"], 1 + sum(range(11)) / 100, places=3)
 
+    def test_a_miner_of_a_running_service_gets_no_request_until_it_is_ready_again(self):
+        for dispatch in {"steal": False}, {"queue": "shared"}, {"heartbeat": True}:
+            for effect in "crash", "leave":
+                with self.subTest(dispatch=dispatch, effect=effect):
+                    miners = [{"name": "a", "cores": 2}, {"count": 2}]
+                    config = service({"gap": 1}, 0.1, miners, dispatch, 600, faults=outage(effect, 200, 210))
+                    config["task"]["setup"] = {"time": 100}
+                    config["protocol"] |= {"deadline": 2, "reassign": 1}
+                    self.assertEqual(self.summary(config, "--history")["lost_share"], 0)
+                    self.assertEqual(self.complaints(CHECKER), "")
+                    rows = [row for row in self.table("history.csv") if float(row["sent_s"]) > 210]
+                    self.assertLess(max(float(row["ended_s"]) - float(row["sent_s"]) for row in rows), 1)
+                    self.assertTrue(310 < min(float(row["sent_s"]) for row in rows if row["miner"] == "0") < 330)
+
+    def test_a_service_ends_although_no_miner_can_finish_it_any_more(self):
+        crashes = [{"from": at, "until": at + 1} for at in range(20, 400, 5)]
+        config = service({"gap": 1}, 0.1, [{"count": 3}], None, 50, faults={"churn": crashes})
+        config["task"]["setup"] = {"time": 10}
+        config["protocol"] |= {"deadline": 2, "reassign": 1}
+        summary = self.summary(config)
+        self.assertAlmostEqual(summary["response_time"]["lost_requests"], 31, delta=1)
+        self.assertLess(summary["virtual_time_s"], 100)
+
     def test_it_does_not_overload_a_service(self):
         for setup in {"time": 3000}, {"size": 100 * GB}:
             config = service({"gap": 0.5}, 1, [{"count": 4}], {"queue": "shared"}, 2000, network=LINKS)
