@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Law 3: a node that is down does nothing.
-#include "stress/checker/checked_run.hpp"
+#include "stress/checker/silence.hpp"
+#include "tasks/arrival_times.hpp"
+#include "tasks/setup_of_task.hpp"
 
 namespace stakemine::stress::checker {
 namespace {
@@ -62,12 +64,20 @@ void check_notice(const CheckedRun& run, const Assignment& work, const LawCheck&
     law.expect(not_after(work.ended_s, notice_s), "work ends one latency after its miner has left", work, notice_s);
 }
 
+// A service sends no request to a miner whose heartbeats are missing, or whose set-ups fail.
+bool may_get_no_request(const CheckedRun& run, const CheckedRound& round, std::uint32_t miner) {
+  if (tasks::arrivals_of(run.config.task) == nullptr || !run.config.faults.any()) return false;
+  if (tasks::setup_of(run.config.task) != nullptr) return true;
+  const Silence silence{run, {.round = round.number, .miner = miner}};
+  return run.has_heartbeats && silence.first_s(round.began_s) < round.virtual_time_s;
+}
+
 // A round that sends nothing has waited for a miner in vain.
 void check_empty_round(const CheckedRun& run, const CheckedRound& round, const LawCheck& law) {
   // On the wall clock, miners can leave between the start of a round and its plan.
   const double planned_s = run.is_simulated ? round.began_s : round.virtual_time_s;
   for (std::uint32_t miner = 0; miner < run.population.size(); ++miner)
-    if (always_may_work(run, miner))
+    if (always_may_work(run, miner) && !may_get_no_request(run, round, miner))
       law.expect_between(run.outages[miner].away.end_s(planned_s), kNoTime, kNoTime,
                          "work waits for the first miner that comes", {round.number, miner});
 }

@@ -129,6 +129,16 @@ class SetUp(ServiceCase):
         self.assertAlmostEqual(summary["response_time"]["lost_requests"], 31, delta=1)
         self.assertLess(summary["virtual_time_s"], 100)
 
+    def test_no_miner_is_slashed_for_a_download_that_the_hub_has_lost(self):
+        faults = {"hub_outage": [{"from": 2, "until": 3}]}
+        config = service({"gap": 1}, 0.1, [{"count": 1}], None, 40, faults=faults, network=LINKS)
+        config["task"]["setup"] = {"size": GB}
+        config["protocol"] |= {"deadline": 2, "reassign": 1}
+        config["incentives"] = {"slashing": {"downtime": 0.5}}
+        self.summary(config, "--history")
+        self.assertIn("lost", [row["outcome"] for row in self.table("history.csv")])
+        self.assertEqual(float(self.table("miners.csv")[0].get("stake_at_end", 1)), 1)
+
     def test_it_does_not_overload_a_service(self):
         for setup in {"time": 3000}, {"size": 100 * GB}:
             config = service({"gap": 0.5}, 1, [{"count": 4}], {"queue": "shared"}, 2000, network=LINKS)
