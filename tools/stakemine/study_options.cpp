@@ -118,7 +118,7 @@ void add_plan(CLI::App& app, PlanArguments& arguments) {
 
 void add_whatif(CLI::App& app, WhatIfArguments& arguments) {
   CLI::App& whatif = *app.add_subcommand(
-      "whatif", "Write a page with sliders that shows how long training takes if some values of a config change.");
+      "whatif", "Write a page with sliders that shows how the result changes if some values of a config change.");
   add_config(whatif, "config", arguments.config, "The config of the network (JSON file)");
   whatif
       .add_option(

@@ -248,10 +248,9 @@ void Simulation::collect_tree() {
 void Simulation::collect_faults() {
   const VirtualTime end{duration_from_seconds(run_.totals["virtual_time_s"].last)};
   if (config_.prices) run_.absent_s = faulty_.absent_s(end);
-  if (run_.service && faulty_.of_miners() != nullptr) {
+  if (run_.service) {
     const VirtualTime last_arrival{duration_from_seconds(run_.service->totals.arrivals_s)};
-    run_.working_shares =
-        working_shares(*faulty_.of_miners(), network_.population, tasks::setup_of(config_.task), last_arrival);
+    run_.working_shares = working_shares(faulty_, network_.population, tasks::setup_of(config_.task), last_arrival);
   }
   faulty_.note_absences(end, parts_.tree != nullptr ? parts_.tree->shape().aggregators() : 0);
   run_.messages = faulty_.tally();

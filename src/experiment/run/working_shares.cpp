@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/run/working_shares.hpp"
 
+#include "experiment/run/faulty_network.hpp"
+
 #include <algorithm>
 
 namespace stakemine::experiment {
@@ -19,20 +21,35 @@ double time_between_failures_s(network::Availability& outages, MinerIndex miner,
   return total_s;
 }
 
+// Pauses are taken to be independent of failures.
+WorkingShare share_between_outages(network::Availability& outages, MinerIndex miner, double setup_s, VirtualTime end) {
+  outages.forget_before(miner, {});
+  const double paused_share = seconds(outages.time_down(miner, network::WhenDown::pause, {{}, end})) / seconds(end);
+  const double ready_share = time_between_failures_s(outages, miner, setup_s, end) / seconds(end);
+  return {.share = ready_share * (1 - paused_share), .is_gone = outages.next_up(miner, end) == kNever};
+}
+
+// So are cuts.
+void leave_out_cuts(network::MessageFaults& messages, MinerIndex miner, VirtualTime end, WorkingShare& working) {
+  const network::MessageHop hop = messages.hop_of(miner);
+  working.share *= 1 - seconds(messages.time_cut(hop, {{}, end})) / seconds(end);
+  if (messages.end_of_cuts(hop, end) == kNever) working.is_gone = true;
+}
+
 }  // namespace
 
-std::vector<WorkingShare> working_shares(network::Availability outages, const protocol::Population& population,
+std::vector<WorkingShare> working_shares(FaultyNetwork& faults, const protocol::Population& population,
                                          const protocol::MinerSetup* setup, VirtualTime end) {
+  network::Availability* const outages = faults.of_miners();
+  network::MessageFaults* const messages = faults.of_messages();
+  const bool has_cuts = messages != nullptr && messages->has_cuts();
+  if (end == VirtualTime{} || (outages == nullptr && !has_cuts)) return {};
   std::vector<WorkingShare> shares(population.size());
-  if (end == VirtualTime{}) return shares;
   for (MinerIndex miner = 0; miner < population.size(); ++miner) {
     double setup_s = 0;
     if (setup != nullptr) setup_s = population.transmission_s(miner, {.to_node = setup->size_bytes}) + setup->time_s;
-    outages.forget_before(miner, {});
-    // Pauses are taken to be independent of failures.
-    const double paused_share = seconds(outages.time_down(miner, network::WhenDown::pause, {{}, end})) / seconds(end);
-    const double ready_share = time_between_failures_s(outages, miner, setup_s, end) / seconds(end);
-    shares[miner] = {.share = ready_share * (1 - paused_share), .is_gone = outages.next_up(miner, end) == kNever};
+    if (outages != nullptr) shares[miner] = share_between_outages(*outages, miner, setup_s, end);
+    if (has_cuts) leave_out_cuts(*messages, miner, end, shares[miner]);
   }
   return shares;
 }

@@ -263,7 +263,13 @@ void Dispatcher::send_probe(WorkerIndex index) {
     await_return(index);
     return;
   }
-  const Duration timeout = detector_.begin_probe(index);
+  Duration timeout = detector_.begin_probe(index);
+  if (requests_ != nullptr) {
+    // A service keeps probing without a back-off. One long probe stands for all that an outage would swallow.
+    const VirtualTime reachable = parts_.faults.blocked_until(worker.miner, now_);
+    const bool is_in_passing_outage = now_ < reachable && reachable != kNever;
+    if (is_in_passing_outage) timeout = std::max(*parts_.setup.protocol.deadline(), reachable - now_);
+  }
   Errand errand = in_flight_.probe(workers_.first_slot(index), {worker.miner, worker.place}, timeout, now_);
   // Rank the probe behind all chunks, whose ranks are below twice the number of miners.
   errand.rank = worker.place + 2 * workers_.miners().size();

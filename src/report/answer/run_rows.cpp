@@ -107,6 +107,7 @@ std::string busiest_part_words(const experiment::OfferedLoad& load, const experi
     return load.has_miner ? "the link of " + miner_words(miners, load.miner) : "the miners' links";
   if (load.part == "round_trips") return "the miners, with their round trips";
   if (load.part == "available_miners") return "the miners, with their outages";
+  if (load.part == "network") return "the whole service, with its timeouts and repeated work";
   if (load.has_miner) return miner_words(miners, load.miner);
   return load.part == "hub_link" ? "the coordinator's link" : "the " + config::shown_text(load.part);
 }

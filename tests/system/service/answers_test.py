@@ -78,6 +78,22 @@ class Runs(ServiceCase):
             config["protocol"]["deadline"] = 5
             self.assert_near(self.load(config), 2.5 / 2, 0.01)
 
+    def test_a_partition_takes_capacity_away_too(self):
+        for cut, factor in ({"from": 900}, 2.5 / 2), ({"from": 100, "until": 600}, 2.5 / 3):
+            config = service({"gap": 0.4}, 1, HALVES, SHARED, 2500, faults={"partitions": [{"groups": ["down"]} | cut]})
+            config["protocol"]["deadline"] = 5
+            self.assert_near(self.load(config), factor, 0.01)
+
+    def test_work_goes_on_when_a_long_outage_ends(self):
+        outages = {"hub_outage": [{"from": 50, "until": 400}]}, {"churn": [{"effect": "pause", "from": 50, "until": 400}]}
+        for faults in outages:
+            for dispatch in SHARED, {"steal": False}:
+                with self.subTest(faults=faults, dispatch=dispatch):
+                    config = service({"gap": 1}, 0.1, [{"count": 2}], dispatch, 100, faults=faults)
+                    config["protocol"] |= {"deadline": 5, "reassign": 2}
+                    self.assertEqual(self.response_times(config)["lost_requests"], 0)
+                    self.assertAlmostEqual(self.stored("summary.json")["virtual_time_s"], 400 + 51 * 0.1 / 2, delta=1)
+
     def test_the_set_up_after_an_outage_is_no_time_for_work(self):
         faults = {"churn": [{"groups": ["down"], "from": 100, "until": 200}]}
         config = service({"gap": 0.5}, 1, HALVES, SHARED, 2000, faults=faults)
