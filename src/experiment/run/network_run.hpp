@@ -72,7 +72,7 @@ struct NetworkRun : protocol::RunOutcome {
   std::optional<ServiceReport> response_time;  ///< as in the summary
   std::vector<double> slashed{};               ///< as from Payroll::slashed()
   std::vector<double> absent_s{};              ///< [groups] with prices: the sum of the times for which miners had left
-  std::vector<WorkingShare> working_shares{};  ///< [miners] in a service with churn, while its requests arrive
+  std::vector<WorkingShare> working_shares{};  ///< [miners] in a service with outages, while its requests arrive
   std::vector<std::uint64_t> bytes_to_nodes, bytes_from_nodes;  ///< as Network::bytes_of_nodes() counts them
   LinkLoad busiest_link, upload_link;                           ///< the busiest with all messages, and with uploads
   std::vector<std::pair<MinerIndex, double>> upload_latencies_s;  ///< of a sample of the miners behind `upload_link`

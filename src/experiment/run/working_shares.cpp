@@ -29,7 +29,7 @@ WorkingShare share_between_outages(network::Availability& outages, MinerIndex mi
   return {.share = ready_share * (1 - paused_share), .is_gone = outages.next_up(miner, end) == kNever};
 }
 
-// So are cuts.
+// Cuts are taken to be independent of outages.
 void leave_out_cuts(network::MessageFaults& messages, MinerIndex miner, VirtualTime end, WorkingShare& working) {
   const network::MessageHop hop = messages.hop_of(miner);
   working.share *= 1 - seconds(messages.time_cut(hop, {{}, end})) / seconds(end);

@@ -48,7 +48,9 @@ class ServiceLoads {
     const double window = 1 + service_.prefetch;
     const double trip_s = protocol::mean_round_trip_s(population_, workload_, miner);
     const double under_way = service_.expected_requests[miner] / window_s_ * (trip_s + core_s(miner)) / cores(miner);
-    return trip_s > (window - 1) * core_s(miner) && 2 * under_way > window;
+    const double least_pace_s = std::max({core_s(miner), protocol::mean_link_time_s(population_, workload_, miner),
+                                          config_.protocol.message_time_s.value_or(0)});
+    return trip_s > (window - 1) * least_pace_s && 2 * under_way > window;
   }
 
  private:
@@ -90,11 +92,7 @@ class ServiceLoads {
     if (limits == Limits::computing) return core_s(miner) / cores(miner);
     const double trip_s = protocol::mean_round_trip_s(population_, workload_, miner);
     const double of_core_s = std::max(core_s(miner), (core_s(miner) + trip_s) / (1 + service_.prefetch));
-    const auto request_bytes = static_cast<double>(workload_.assignment_bytes({0, workload_.shards()})) /
-                               static_cast<double>(workload_.shards());
-    const auto result_bytes = static_cast<double>(workload_.update_message_bytes());
-    const double link_s = std::max(population_.transmission_s(miner, {.to_node = request_bytes}),
-                                   population_.transmission_s(miner, {.from_node = result_bytes}));
+    const double link_s = protocol::mean_link_time_s(population_, workload_, miner);
     return limits == Limits::links ? link_s : std::max(link_s, of_core_s / cores(miner));
   }
 

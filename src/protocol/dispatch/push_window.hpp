@@ -22,6 +22,8 @@ namespace stakemine::protocol {
 [[nodiscard]] double mean_service_s(const Population& population, const Workload& workload, MinerIndex miner);
 /// Returns the time that it and its result travel, if the miner has its link to itself.
 [[nodiscard]] double mean_round_trip_s(const Population& population, const Workload& workload, MinerIndex miner);
+/// Returns the time for which they occupy the busier direction of that link.
+[[nodiscard]] double mean_link_time_s(const Population& population, const Workload& workload, MinerIndex miner);
 
 /// Returns the value of `prefetch` with which a run works. It is that of the config, unless requests are pushed and the
 /// config has 0. Requires `dispatch`.
