@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Yuma consensus: validators rate miners, and ratings above the stake-weighted median are cut. The remaining ratings
 /// pay the miners (incentive); bonds, a moving average of ratings, pay the validators (dividends). It follows the epoch
-/// of Bittensor's chain (Opentensor Foundation, "Yuma consensus", 2022, and pallets/subtensor/src/epoch, 2025). The
-/// README of this folder has the formulas, the differences to the chain, and a bound for the difference between `fixed`
-/// and `floating`.
+/// of Bittensor's chain (Opentensor Foundation, "Yuma consensus", 2022, and pallets/subtensor/src/epoch, 2025).
+/// docs/internals/yuma.md has the formulas, and docs/stake/blockchains.md the differences to the chain.
 #pragma once
 
 #include "stakemine/config/forward.hpp"
