@@ -37,7 +37,8 @@ const showsCores = (style) => isComputing(style) && isPerCore();
 
 function barHint(colours, bar, style) {
   const at = (seconds) => `${significant(seconds, 5)} s`;
-  return hint(colours, `${capitalised(data.waits.lanes[bar.row])}: ${style.words[bar.activity]}`, [
+  const miner = data.waits?.lanes[bar.row] ?? `miner ${bar.miner}`;
+  return hint(colours, `${capitalised(miner)}: ${style.words[bar.activity]}`, [
     bar.shards > 0 && {name: 'shards', text: shardWords(bar)},
     {name: 'time', text: `${at(bar.from)} to ${at(bar.until)}`},
     bar.busy < 1 && {name: showsCores(style) ? 'busy cores' : 'share of this time', text: finePercent(bar.busy)},
