@@ -132,8 +132,8 @@ struct AssignmentRecord {
   VirtualTime sent{}, began = kNever, done = kNever, arrived = kNever, ended{};
   WorkOutcome outcome = WorkOutcome::counted;
   bool is_missed = false;  ///< the miner or its own connection has failed, which counts as its downtime
-  /// How long after `sent` it has waited for the miner's set-up. It is not saved, because no such record outlives its
-  /// round.
+  /// The assignment has waited so long after `sent` for its miner's set-up. Checkpoints leave this out, because a
+  /// record with such a wait never outlives its round.
   Duration setup_wait{};
 
   void serialize(Archive& archive) { archive(miner, shards, sent, began, done, arrived, ended, outcome, is_missed); }
