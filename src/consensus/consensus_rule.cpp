@@ -74,7 +74,8 @@ const config::ObjectDescription& QuorumOptions::description() {
                  {.dimension = config::Dimension::duration,
                   .range = config::above(0),
                   .relief = config::shortens("time limits")})
-          .field("timeout_step", &Self::timeout_step_s, "Added to the timeout with each further attempt of a round.",
+          .field("timeout_step", &Self::timeout_step_s,
+                 "Added to the timeout with each further attempt of a round, so that slow votes commit in the end.",
                  {.dimension = config::Dimension::duration,
                   .range = config::at_least(0),
                   .relief = config::shortens("time limits")})

@@ -58,7 +58,7 @@ struct LeaderOptions {
 struct QuorumOptions {
   double timeout_s = 1;         ///< > 0; time limit of each phase of votes
   std::uint64_t attempts = 10;  ///< ≥ 1; maximum number of proposers in a round
-  double timeout_step_s = 0;    ///< ≥ 0; added to the time limit with each further proposer
+  double timeout_step_s = 0.5;  ///< ≥ 0; added to the time limit with each further proposer
   std::optional<LeaderOptions> leader{};  ///< absent: one trusted coordinator
   static const config::ObjectDescription& description();
 };

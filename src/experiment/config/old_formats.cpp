@@ -176,6 +176,8 @@ void migrate_exchange(const JsonPlace& root) {
 
 void migrate_consensus(const JsonPlace& consensus) {
   if (consensus.is_one_of({"yuma"})) consensus.assume("rated_work", "latest");
+  if (consensus.is_one_of({"quorum"})) consensus.assume("timeout_step", "0 s");
+  consensus["quorum"].assume("timeout_step", "0 s");
   consensus["leader"].assume("link", "hub");
   consensus["quorum"]["leader"].assume("link", "hub");
 }

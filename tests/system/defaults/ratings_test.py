@@ -23,6 +23,12 @@ class Ratings(unittest.TestCase):
         pay, work = run.column("miners", "reward"), run.column("miners", "shards")
         self.assertAlmostEqual(sum(pay[2:]) / sum(pay), sum(work[2:]) / sum(work), places=5)
 
+    def test_votes_that_are_slower_than_the_first_timeout_commit(self):
+        validators = [{"count": 4, "latency": "600 ms"}]
+        config = {"rounds": 5, "task": {"type": "synthetic"}, "miners": [{"count": 4}], "validators": validators}
+        votes = WholeRun(PROGRAM, config | {"consensus": "quorum"}).summary["quorum"]
+        self.assertEqual((votes["committed"], votes["attempts"]), (5, 10))
+
     def test_the_rating_deadline_follows_the_pace_of_the_wall_clock(self):
         # The late ratings need 0.2 real seconds. The deadline has 0.05, and would have 5 if it were not scaled.
         config = {
