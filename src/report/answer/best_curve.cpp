@@ -31,6 +31,8 @@ void add_best_curve(const ScaleReport& report, Findings& findings) {
   const auto has_loss = [](const BestPoint& best) { return best.point.lost_work > 0; };
   const std::string time = report.target ? "time to " + target_words(report) : "round time";
   ResultTable table{.topic = "best curve", .caption = time + " with the best settings that were tried at each size"};
+  const auto is_slower = [](const BestPoint& best) { return best.written_s && best.point.time_s > *best.written_s; };
+  if (std::ranges::any_of(curve, is_slower)) table.caption += "; slower settings are better if they lose less work";
   table.add_column("nodes", curve, [](const BestPoint& best) { return format_count(best.point.nodes); });
   table.add_column("as written", curve,
                    [&](const BestPoint& best) { return best.written_s ? decided_time(report, *best.written_s) : "–"; });
