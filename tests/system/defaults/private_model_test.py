@@ -33,6 +33,12 @@ class PrivateModel(DataCase):
         self.assertIn(advice, self.refusal(self.network(categories=[])))
         self.run_config(self.network(categories=[], ignore=["diagnosis"]))
 
+    def test_only_a_run_with_noise_cautions_that_the_seed_gives_it(self) -> None:
+        self.table()
+        for privacy, has_noise in (PRIVACY, True), ({"privacy": {"clip": 1, "noise_multiplier": 0}}, False):
+            self.run_config(self.network() | privacy)
+            self.assertEqual("the noise follows from the seed" in (self.out / "findings.json").read_text(), has_noise)
+
     def test_one_rare_cell_changes_nothing_in_the_preparation(self) -> None:
         self.table()
         usual = self.preparation(self.network(missing="fill"))

@@ -125,6 +125,9 @@ await runTests({
     await page.waitForSelector('#time-to-target[data-seeds="5"]');
     assert.deepEqual(await keyFigure(page, 'lost work'), ['33.3 %', '33.3 %', '–', '–']);
     assert.equal((await keyFigure(page, 'useful shards per second'))[0], '6.67');
+    const finished = {rounds: 1, key_figures: {'round time': ['2 s', 2]}}, unfinished = {rounds: 0, key_figures: {}};
+    const joined = await page.evaluate(`summary(${JSON.stringify([finished, unfinished])}).key_figures`);
+    assert.deepEqual(joined, {'round time': ['2 s', '2 s']}, 'a seed without a finished round is not in the range');
   },
 
   async 'an unwritten latency has a slider, and an unwritten stake can be edited'() {
