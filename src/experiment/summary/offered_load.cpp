@@ -7,8 +7,7 @@
 
 #include <algorithm>
 #include <cmath>
-
-#include <fmt/core.h>
+#include <vector>
 
 namespace stakemine::experiment {
 namespace {
@@ -41,16 +40,6 @@ class ServiceLoads {
     constexpr double kSteps = 1e6;
     load.factor = std::round(kSteps * load.factor) / kSteps;
     return load;
-  }
-
-  // Returns whether the limit on pushed requests leaves a core idle while further requests wait at the coordinator.
-  [[nodiscard]] bool has_small_window(MinerIndex miner) const {
-    const double window = 1 + service_.prefetch;
-    const double trip_s = protocol::mean_round_trip_s(population_, workload_, miner);
-    const double under_way = service_.expected_requests[miner] / window_s_ * (trip_s + core_s(miner)) / cores(miner);
-    const double least_pace_s = std::max({core_s(miner), protocol::mean_link_time_s(population_, workload_, miner),
-                                          config_.protocol.message_time_s.value_or(0)});
-    return trip_s > (window - 1) * least_pace_s && 2 * under_way > window;
   }
 
  private:
@@ -121,23 +110,41 @@ class ServiceLoads {
     return {.part = "miners", .factor = factor_of_all_miners(limits, [](MinerIndex) { return 1.0; })};
   }
 
-  // The requests of a miner that is down go to the others, so only the sum counts. Unless the traffic is a log, it
-  // would go on at its rate, without the miners that are gone.
+  // Unless the traffic is a log, it would go on at its rate, without the miners that are gone.
+  [[nodiscard]] double working_share(MinerIndex miner) const {
+    if (run_.working_shares.empty()) return 1;
+    const WorkingShare& working = run_.working_shares[miner];
+    return working.is_gone && !replays_log(config_) ? 0 : working.share;
+  }
+
+  // The requests of a miner that is down go to the others, so only the sum counts.
   [[nodiscard]] double factor_with_outages() const {
-    const bool goes_on = !replays_log(config_);
-    return factor_of_all_miners(Limits::all, [&](MinerIndex miner) {
-      const WorkingShare& working = run_.working_shares[miner];
-      return goes_on && working.is_gone ? 0 : working.share;
-    });
+    return factor_of_all_miners(Limits::all, [this](MinerIndex miner) { return working_share(miner); });
+  }
+
+  // Returns the requests that each miner would get in the whole window, at the rate that it gets while it is up. It
+  // gets those of others only as far as they are down more than itself, since an outage of all moves no request.
+  [[nodiscard]] std::vector<double> routed_requests() const {
+    std::vector<double> routed = service_.expected_requests;
+    double of_working_miners = 0;
+    for (MinerIndex miner = 0; miner < routed.size(); ++miner)
+      of_working_miners += routed[miner] * working_share(miner);
+    if (run_.working_shares.empty() || of_working_miners == 0) return routed;
+    for (MinerIndex miner = 0; miner < routed.size(); ++miner) {
+      const double share = working_share(miner);
+      routed[miner] *= share > 0 ? std::max(1.0, share * requests_ / of_working_miners) : 0;
+    }
+    return routed;
   }
 
   [[nodiscard]] OfferedLoad of_busiest_miner(Limits limits) const {
+    const std::vector<double> routed = routed_requests();
     OfferedLoad load{.part = "miner", .has_miner = true};
     std::uint64_t routed_miners = 0;
     double least = INFINITY;
     for (MinerIndex miner = 0; miner < population_.size(); ++miner) {
-      if (service_.expected_requests[miner] == 0) continue;
-      const double factor = service_.expected_requests[miner] * pace_s(miner, limits) / window_s_;
+      if (routed[miner] == 0) continue;
+      const double factor = routed[miner] * pace_s(miner, limits) / window_s_;
       ++routed_miners;
       least = std::min(least, factor);
       if (factor > 1) ++load.overloaded_miners;
@@ -189,20 +196,6 @@ bool replays_log(const ExperimentConfig& config) {
 
 OfferedLoad highest_load(const Network& network, const protocol::Workload& workload, const NetworkRun& run) {
   return ServiceLoads{network, workload, run}.highest();
-}
-
-std::string small_push_window_warning(const Network& network, const protocol::Workload& workload,
-                                      const NetworkRun& run) {
-  const protocol::DispatchConfig& rules = *network.config.protocol.dispatch;
-  if (rules.steal || rules.prefetch > 0) return {};
-  const ServiceLoads loads{network, workload, run};
-  for (MinerIndex miner = 0; miner < network.population.size(); ++miner)
-    if (loads.has_small_window(miner))
-      return fmt::format(
-          "the simulator keeps at most {} requests on their way to a core, which is too few for the round trip of "
-          "miner {}, so the response times are too long",
-          1 + run.service->prefetch, miner);
-  return {};
 }
 
 }  // namespace stakemine::experiment

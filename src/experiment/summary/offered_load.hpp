@@ -8,18 +8,13 @@
 
 #include "experiment/run/network_run.hpp"
 
-#include <string>
-
 namespace stakemine::experiment {
 
 /// Whether the requests are those of a log, which every round repeats.
 [[nodiscard]] bool replays_log(const ExperimentConfig& config);
 
-/// These two require a run of a service with a finished round.
+/// Requires a run of a service with a finished round.
 [[nodiscard]] OfferedLoad highest_load(const Network& network, const protocol::Workload& workload,
                                        const NetworkRun& run);
-/// Says so if the simulator's limit on pushed requests has slowed a busy miner (protocol/dispatch/push_window.hpp).
-[[nodiscard]] std::string small_push_window_warning(const Network& network, const protocol::Workload& workload,
-                                                    const NetworkRun& run);
 
 }  // namespace stakemine::experiment

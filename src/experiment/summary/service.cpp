@@ -91,7 +91,6 @@ void report_service(const Network& network, const protocol::Workload& workload, 
   report.backlog = service.backlog.peaks();
 
   add_warning(run.warnings, "short_window", short_window_warning(network, run, report));
-  add_warning(run.warnings, "small_push_window", small_push_window_warning(network, workload, run));
   run.response_time = std::move(report);
 }
 

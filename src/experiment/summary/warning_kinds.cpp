@@ -82,7 +82,6 @@ constexpr WarningKind kWarningKinds[] = {
     {"slow_chunk", "warning", NoteUse::warning, Remedies::by_scale},
     {"slow_sum", "warning", NoteUse::warning, Remedies::by_scale},
     {"slow_validators"},
-    {"small_push_window", "warning", NoteUse::one_warning},
     {"small_weight"},
     {"spoiled_buckets"},
     {"tied_permit"},

@@ -72,7 +72,7 @@ struct ServiceWindow {
   WindowTotals totals{};
   std::vector<Duration> response_times{};
   BacklogCurve backlog{};
-  std::vector<double> expected_requests{};  ///< [places] that the weights route to each; empty with a shared queue
+  std::vector<double> expected_requests{};  ///< [places] by the weights of all miners; empty with a shared queue
 };
 
 struct ServiceTally {

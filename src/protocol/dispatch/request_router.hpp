@@ -7,7 +7,9 @@
 
 #include "protocol/checks/weight_tree.hpp"
 
+#include <algorithm>
 #include <cstdint>
+#include <numeric>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -22,26 +24,25 @@ class RequestRouter {
       : weights_(std::move(weights)),
         available_(weights_.size()),
         first_draws_(seed, Purpose::routing, 0, round),
-        further_draws_(seed, Purpose::routing, 1, round),
-        expected_(weights_.size()),
-        counted_until_(weights_.size()) {
+        further_draws_(seed, Purpose::routing, 1, round) {
     for (std::uint32_t place = 0; place < weights_.size(); ++place) available_.set(place, weights_[place]);
   }
 
   /// These two return nothing if no miner is available. The second is for a request whose miner has failed.
-  [[nodiscard]] std::optional<std::uint32_t> route() {
-    if (available_.total() > 0) requests_per_weight_ += 1 / static_cast<double>(available_.total());
-    return draw(first_draws_);
-  }
+  [[nodiscard]] std::optional<std::uint32_t> route() { return draw(first_draws_); }
   [[nodiscard]] std::optional<std::uint32_t> route_again() { return draw(further_draws_); }
 
   void include(std::uint32_t place) { set_weight(place, weights_[place]); }
   void exclude(std::uint32_t place) { set_weight(place, 0); }
 
-  /// Returns for each place how many calls of route() should have named it. Unlike their number, this has no noise.
-  [[nodiscard]] const std::vector<double>& expected_requests() {
-    for (std::uint32_t place = 0; place < weights_.size(); ++place) count_expected(place);
-    return expected_;
+  /// Divides so many requests among all places, by their weights. Unlike the draws, this has no noise.
+  [[nodiscard]] std::vector<double> divide(double requests) const {
+    const std::uint64_t total = std::reduce(weights_.begin(), weights_.end());
+    const double per_weight = requests / static_cast<double>(std::max<std::uint64_t>(total, 1));
+    std::vector<double> parts;
+    parts.reserve(weights_.size());
+    for (const std::uint64_t weight : weights_) parts.push_back(per_weight * static_cast<double>(weight));
+    return parts;
   }
 
  private:
@@ -50,21 +51,12 @@ class RequestRouter {
     return static_cast<std::uint32_t>(available_.index_at(random.below(available_.total())));
   }
   void set_weight(std::uint32_t place, std::uint64_t weight) {
-    if (available_[place] == weight) return;
-    count_expected(place);
-    available_.set(place, weight);
-  }
-  void count_expected(std::uint32_t place) {
-    expected_[place] += static_cast<double>(available_[place]) * (requests_per_weight_ - counted_until_[place]);
-    counted_until_[place] = requests_per_weight_;
+    if (available_[place] != weight) available_.set(place, weight);
   }
 
   std::vector<std::uint64_t> weights_;
   WeightTree available_;
   KeyedRandom first_draws_, further_draws_;
-  double requests_per_weight_ = 0;     // what one unit of weight could expect so far
-  std::vector<double> expected_;       // [places]
-  std::vector<double> counted_until_;  // [places] the value of `requests_per_weight_` that `expected_` includes
 };
 
 }  // namespace stakemine::protocol
