@@ -49,7 +49,16 @@ TEST_F(ReturnChecker, CatchesAMinerThatIdlesAfterItsSilence) {
 
 TEST_F(ReturnChecker, CatchesAChunkForASilentMiner) {
   row(1).sent_s = 99;
-  expect_caught("law 4", "gets only first chunks");
+  expect_caught("law 4", "a miner gets no chunk");
+}
+
+TEST_F(ReturnChecker, CatchesAFirstChunkForASilentMinerWhileAnotherIsHeard) {
+  changes_.insert(changes_.end(), {"/task/shards=2", R"(/miners=[{"name": "a"}, {"name": "b"}])"});
+  tables_ = {
+      .history = {{1, 0, 0, 1, 10, kNoTime, kNoTime, kNoTime, 13, lost}, {1, 1, 1, 1, 10, 10.5, 11.5, 12, 12, counted}},
+      .rounds = {{13, 2, 1}},
+      .miners = {{1, 0}, {1, 1e9}}};
+  expect_caught("law 4", "a miner gets no chunk");
 }
 
 TEST_F(ReturnChecker, CatchesAMinerThatIsCalledLateBehindACut) {

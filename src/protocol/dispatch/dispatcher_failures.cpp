@@ -215,10 +215,30 @@ void Dispatcher::lose_chunks(std::span<const std::uint32_t> slots, WorkQueue::Re
 
 bool Dispatcher::is_silent(WorkerIndex index) const {
   if (!parts_.silences) return false;  // There are no heartbeats.
-  // Nobody counts as silent at the moment when the request begins. So even a dead miner gets a first chunk, and is
-  // seen to miss work in each round.
-  if (now_ <= began_) return false;
+  if (hears_nobody_ && now_ == began_) return false;
   return parts_.silences->is_given_up(workers_[index].miner, now_);
+}
+
+bool Dispatcher::hears_nobody() const {
+  if (!parts_.silences) return false;
+  return std::ranges::all_of(workers_.miners(), [this](MinerIndex miner) {
+    return parts_.presence.has_left(miner, now_) || parts_.silences->is_given_up(miner, now_);
+  });
+}
+
+void Dispatcher::pass_over_if_silent(WorkerIndex index) {
+  const Worker& worker = workers_[index];
+  if (!worker.is_usable() || !is_silent(index) || parts_.presence.has_left(worker.miner, now_)) return;
+  if (index == worker.place) passed_over_.push_back(worker.place);
+  detector_.miss_deadline(index, now_);
+  await_return(index);
+}
+
+std::vector<MinerIndex> Dispatcher::silent_miners() const {
+  std::vector<MinerIndex> miners;
+  for (const std::uint32_t place : passed_over_)
+    if (detector_.is_overdue(place) && !in_flight_.has_got_chunks(place)) miners.push_back(workers_[place].miner);
+  return miners;
 }
 
 VirtualTime Dispatcher::rests_until(WorkerIndex index) const {
@@ -239,7 +259,7 @@ VirtualTime Dispatcher::end_of_leave_or_silence(WorkerIndex index) const {
   const MinerIndex miner = workers_[index].miner;
   if (parts_.presence.has_left(miner, now_)) {
     const VirtualTime back = parts_.presence.next_return(miner, now_);
-    return parts_.presence.stays_down(miner, back) ? kNever : back;
+    return parts_.presence.is_gone_from(miner, back) ? kNever : back;
   }
   const bool misses_heartbeats = parts_.silences && (detector_.is_overdue(index) || is_silent(index));
   if (!misses_heartbeats) return now_;
@@ -267,8 +287,12 @@ void Dispatcher::send_probe(WorkerIndex index) {
   if (requests_ != nullptr) {
     // A service keeps probing without a back-off. One long probe stands for all that an outage would swallow.
     const VirtualTime reachable = parts_.faults.blocked_until(worker.miner, now_);
-    const bool is_in_passing_outage = now_ < reachable && reachable != kNever;
-    if (is_in_passing_outage) timeout = std::max(*parts_.setup.protocol.deadline(), reachable - now_);
+    const bool is_in_passing_outage = now_ < reachable && !parts_.presence.is_gone_from(worker.miner, reachable);
+    if (is_in_passing_outage) {
+      const Duration interval = *parts_.setup.protocol.deadline();
+      const std::int64_t swallowed = 1 + (reachable - now_ - Duration{1}) / interval;
+      timeout = swallowed * interval;
+    }
   }
   Errand errand = in_flight_.probe(workers_.first_slot(index), {worker.miner, worker.place}, timeout, now_);
   // Rank the probe behind all chunks, whose ranks are below twice the number of miners.

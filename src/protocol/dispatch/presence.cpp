@@ -62,6 +62,18 @@ VirtualTime Presence::leave_known_at(MinerIndex miner, VirtualTime from) const {
   return later(leaves, latency(miner));
 }
 
+bool Presence::is_gone_from(MinerIndex miner, VirtualTime from) const {
+  VirtualTime time = from;
+  for (std::uint64_t outage = 0; outage < network::kOutagesAhead && time != kNever; ++outage) {
+    if (outages_) time = outages_->next_up(miner, time);
+    if (time == kNever || setup_.messages == nullptr) break;
+    const VirtualTime cut_until = setup_.messages->cut_until(miner, time);
+    if (cut_until == time) break;
+    time = cut_until;
+  }
+  return time == kNever;
+}
+
 Absence Presence::next_absence(MinerIndex miner, VirtualTime from) {
   if (!outages_ || from == kNever) return {};
   outages_->forget_before(miner, from);

@@ -12,6 +12,7 @@
 #include "stakemine/protocol/workload.hpp"
 
 #include <cstdint>
+#include <span>
 
 namespace stakemine::protocol {
 
@@ -26,8 +27,9 @@ namespace stakemine::protocol {
 [[nodiscard]] double mean_link_time_s(const Population& population, const Workload& workload, MinerIndex miner);
 
 /// Returns the value of `prefetch` with which a run works. It is that of the config, unless requests are pushed and the
-/// config has 0. Requires `dispatch`.
+/// config has 0. Requires `dispatch`. Throws UserError if the traffic needs more than the largest window.
+/// \param weights [miners] by which requests are routed.
 [[nodiscard]] std::uint32_t used_prefetch(const ProtocolConfig& protocol, const Population& population,
-                                          const Workload& workload);
+                                          const Workload& workload, std::span<const std::uint64_t> weights);
 
 }  // namespace stakemine::protocol

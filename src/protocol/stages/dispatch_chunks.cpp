@@ -100,11 +100,21 @@ std::optional<Request> DispatchChunks::on_responses(RoundState& round, const eng
   requests_.reset();
   queues_.reset();
   dispatcher_->collect(context);
+  count_silence_as_downtime();
   round.one_update_per_miner = false;
   // Two estimates assume that each miner computes the shards allocated to it, one after another. Else set them to 0.
   if (parts_.setup.protocol.dispatch->steal || service_)
     for (const char* const estimate : {"mismatch_s", "rounding_s"}) round.record.metrics.set(MetricId{estimate}, 0);
   return std::nullopt;
+}
+
+void DispatchChunks::count_silence_as_downtime() {
+  if (!parts_.downtime) return;
+  for (const MinerIndex miner : dispatcher_->silent_miners()) {
+    const std::uint64_t allocated = parts_.assigner.shards()[miner];
+    parts_.downtime->count_asked(miner, allocated);
+    parts_.downtime->count_missed(miner, allocated);
+  }
 }
 
 void DispatchChunks::serialize(Archive& archive) {

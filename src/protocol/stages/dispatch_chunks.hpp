@@ -40,6 +40,8 @@ class DispatchChunks final : public RoundStage {
   [[nodiscard]] Request hand_out_chunks(std::span<const ShardRange> allocation, std::uint64_t shards, VirtualTime now);
   [[nodiscard]] Request serve_requests(std::span<const ShardRange> allocation, const RoundState& round,
                                        VirtualTime now);
+  /// A miner that was silent for the whole round has missed the shards that were allocated to it.
+  void count_silence_as_downtime();
 
   RunParts& parts_;
   DispatchTotals totals_;

@@ -4,6 +4,7 @@
 #include "network/tree/tree.hpp"
 #include "stress/checker/checked_run.hpp"
 #include "stress/checker/longest_sending.hpp"
+#include "stress/checker/silence.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -94,17 +95,33 @@ bool may_be_missed(const CheckedRun& run, const OwnLateness& lateness, const His
   return row.outcome == Outcome::down || (row.outcome == Outcome::lost && own_link_can_fail(run.config.faults));
 }
 
+// With heartbeats, a miner that is silent for a whole round has missed its work, although it has got none.
+double silent_rounds(const CheckedRun& run, std::uint32_t miner) {
+  if (!run.has_heartbeats || !run.config.faults.any()) return 0;
+  if (run.outages.empty()) return static_cast<double>(run.rounds.size());
+  return static_cast<double>(std::ranges::count_if(run.rounds, [&](const CheckedRound& round) {
+    const Silence silence{run, {.round = round.number, .miner = miner}};
+    const bool begins_silent = not_after(silence.first_s(round.began_s), round.began_s);
+    const bool may_lack_work = begins_silent || !run.is_simulated;
+    return may_lack_work && std::ranges::count(round.rows, miner, &HistoryRow::miner) == 0;
+  }));
+}
+
 void check_slashing(const CheckedRun& run, const incentive::SlashingConfig& slashing, const LawCheck& law) {
   const OwnLateness lateness{run};
   std::vector<double> kept(run.population.size(), 1);
+  const auto kept_after = [&](double penalty) {
+    return slashing.correlated.correlation > 0 ? 0 : std::max(0.0, 1 - penalty);
+  };
   for (const HistoryRow& row : run.rows) {
     const bool is_missed = may_be_missed(run, lateness, row);
     if (run.rounds[row.round - 1].is_void || (!is_missed && row.outcome != Outcome::rejected)) continue;
     const double penalty = is_missed ? slashing.downtime : slashing.wrong_result + slashing.invalid_result;
-    kept[row.miner] *= slashing.correlated.correlation > 0 ? 0 : std::max(0.0, 1 - penalty);
+    kept[row.miner] *= kept_after(penalty);
   }
   for (std::uint32_t miner = 0; miner < kept.size(); ++miner) {
     if (run.population.groups[run.population.group[miner]].whitewashes) continue;  // New identities cost stake.
+    kept[miner] *= std::pow(kept_after(slashing.downtime), silent_rounds(run, miner));
     const double stake = run.population.stake.tokens(miner);
     law.expect_between(run.tables.miners[miner].stake_at_end.value_or(stake), stake * (kept[miner] - 1e-9), kNoTime,
                        "a miner loses stake only for its own faults", {.miner = miner});

@@ -169,6 +169,11 @@ class LawCheck {
 [[nodiscard]] double end_of_chunks_s(const CheckedRun& run, const CheckedRound& round);
 /// Returns how long a round may wait in vain after its last chunk, for probes or for a silent miner.
 [[nodiscard]] double longest_wait_for_miners_s(const CheckedRun& run, const CheckedRound& round, double last_chunk_s);
+/// Returns that time for a service with faults, which also waits for set-ups and for the ends of outages.
+[[nodiscard]] double longest_wait_of_service_s(const CheckedRun& run, const CheckedRound& round, double last_chunk_s);
+/// Returns the longest time for a set-up that meets no outage, if all miners fetch theirs at once. It is kNoTime if
+/// chance or a topology decides that.
+[[nodiscard]] double longest_setup_s(const CheckedRun& run);
 
 void check_chunks(const CheckedRun& run, const CheckedRound& round, const LawCheck& law);
 void check_waits_in_tree(const CheckedRun& run, const CheckedRound& round, const LawCheck& law);

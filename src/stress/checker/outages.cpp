@@ -67,9 +67,10 @@ void check_notice(const CheckedRun& run, const Assignment& work, const LawCheck&
 // A service sends no request to a miner whose heartbeats are missing, or whose set-ups fail.
 bool may_get_no_request(const CheckedRun& run, const CheckedRound& round, std::uint32_t miner) {
   if (tasks::arrivals_of(run.config.task) == nullptr || !run.config.faults.any()) return false;
-  if (tasks::setup_of(run.config.task) != nullptr) return true;
   const Silence silence{run, {.round = round.number, .miner = miner}};
-  return run.has_heartbeats && silence.first_s(round.began_s) < round.virtual_time_s;
+  const bool falls_silent = silence.first_s(round.began_s) <= round.virtual_time_s;
+  if (tasks::setup_of(run.config.task) == nullptr) return run.has_heartbeats && falls_silent;
+  return falls_silent || loses_by_chance(run.config.faults);
 }
 
 // A round that sends nothing has waited for a miner in vain.

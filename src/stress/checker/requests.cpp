@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Laws 1 and 4 for a service: no request begins before it arrives, and none waits without a reason.
 #include "stress/checker/chunks.hpp"
+#include "stress/checker/silence.hpp"
 #include "tasks/setup_of_task.hpp"
 
 namespace stakemine::stress::checker {
@@ -15,7 +16,32 @@ bool has_only_ready_workers(const ChunkRound& chunks) {
   return true;
 }
 
+// Returns how long the round can wait for the ends of silences, and then for the miners' messages.
+double passing_silences_s(const CheckedRun& run, const CheckedRound& round, double from_s) {
+  double total_s = 0;
+  for (std::uint32_t miner = 0; miner < run.population.size(); ++miner) {
+    const Silence silence{run, {.round = round.number, .miner = miner}};
+    const double trip_s = 2 * (run.population.latency_s[miner] + run.message_s);
+    for (const Periods::Period& period : silence.within({from_s - trip_s, round.virtual_time_s}))
+      if (period.until_s != kNoTime) total_s += period.until_s - period.from_s + trip_s;
+  }
+  return total_s;
+}
+
 }  // namespace
+
+// Outside its silences, a miner is given up after its probes, or after some set-ups that each may need new probes. The
+// miners may try their set-ups one after another.
+double longest_wait_of_service_s(const CheckedRun& run, const CheckedRound& round, double last_chunk_s) {
+  if (run.outages.empty()) return kNoTime;
+  const double deadline_s = run.deadline_s == kNoTime ? 0 : run.deadline_s;
+  const double probes_s = may_probe(run) ? patience_of(run) * deadline_s : 0;
+  const double silences_s = passing_silences_s(run, round, last_chunk_s);
+  if (tasks::setup_of(run.config.task) == nullptr) return silences_s + probes_s;
+  if (run.has_heartbeats && loses_by_chance(run.config.faults)) return kNoTime;  // It may reconnect after any time.
+  const double setups = (run.config.protocol.reassign + 3.0) * run.population.size();
+  return silences_s + probes_s + setups * (longest_setup_s(run) + deadline_s + probes_s);
+}
 
 // Such a time begins with the round or with a failure, and certainly ends when the miner's next work is sent.
 std::vector<Periods::Period> ChunkRound::times_without_setup(std::uint32_t miner) const {

@@ -95,13 +95,22 @@ void check_idle_miners(const ChunkRound& chunks, const LawCheck& law) {
   }
 }
 
+bool hears_a_miner(const ChunkRound& chunks, double time_s) {
+  return std::ranges::any_of(chunks.of_miners, [&](const auto& of_miner) {
+    const Silence silence{chunks.run, {.round = chunks.round.number, .miner = of_miner.first}};
+    return silence.first_s(time_s - slack_s(time_s)) > time_s + slack_s(time_s);
+  });
+}
+
+// A coordinator that hears no miner sends its first chunks to all.
 void check_silent_miners(const ChunkRound& chunks, const LawCheck& law) {
+  const double first_s = chunks.first_work.front()->sent_s;
+  const bool may_ask_all = !hears_a_miner(chunks, first_s);
   for (const Assignment* work : chunks.first_work) {
-    if (work->sent_s == chunks.first_work.front()->sent_s) continue;
+    if (may_ask_all && work->sent_s == first_s) continue;
     const double heard_s =
         Silence{chunks.run, *work}.end_s(work->sent_s - chunks.run.deadline_s - slack_s(work->sent_s));
-    law.expect(not_after(heard_s, work->sent_s), "after a deadline of silence, a miner gets only first chunks", *work,
-               heard_s);
+    law.expect(not_after(heard_s, work->sent_s), "after a deadline of silence, a miner gets no chunk", *work, heard_s);
   }
 }
 

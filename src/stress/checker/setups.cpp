@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The laws of /task/setup: a miner sets up before its first work and after each failure, and at no other time.
+#include "experiment/config/network_defaults.hpp"
+#include "experiment/summary/cost.hpp"
 #include "stress/checker/checked_run.hpp"
+#include "stress/checker/longest_sending.hpp"
 #include "tasks/setup_of_task.hpp"
 
 #include <map>
@@ -52,6 +55,25 @@ void set_starts_of_deadlines(CheckedRun& run) {
     latest.held_until_s = std::max(latest.held_until_s, row.departed_s());
     if (is_held(row)) row.timed_from_s = std::max(latest.earliest_end_s, row.ended_s - run.deadline_s);
   }
+}
+
+double longest_setup_s(const CheckedRun& run) {
+  const network::FaultsConfig& faults = run.config.faults;
+  const bool has_random_delays =
+      run.has_jitter || faults.loss.retransmit || faults.reordering.rate > 0 || !faults.reordering.windows.empty();
+  if (has_random_delays || !run.is_star) return kNoTime;
+  const protocol::MinerSetup& setup = *tasks::setup_of(run.config.task);
+  const std::optional<network::TcpConfig> tcp = experiment::tcp_of(run.config);
+  const double hub_s = kBitsPerByte * setup.size_bytes / experiment::hub_of_config(run.config).from_hub_bps();
+  const protocol::Population& links = run.population;
+  double total_s = setup.time_s;
+  for (std::uint32_t miner = 0; miner < links.size(); ++miner) {
+    const double latency_s = links.latency_s[miner];
+    const double sending_s = tcp ? longest_sending_s(*tcp, setup.size_bytes, latency_s, links.bandwidth_bps[miner])
+                                 : links.transmission_s(miner, {.to_node = setup.size_bytes});
+    total_s += hub_s + sending_s + 2 * (latency_s + run.message_s);
+  }
+  return total_s;
 }
 
 void check_setups(const CheckedRun& run, const LawCheck& law) {

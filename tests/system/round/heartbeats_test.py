@@ -196,6 +196,49 @@ class Heartbeats(unittest.TestCase):
         self.assertAlmostEqual(result.column("rounds", "duration_s")[0], 25)
 
 
+class SilentMiners(unittest.TestCase):
+    MINERS = ({"name": "first"}, {"count": 3})
+
+    def rounds(self, faults, dispatch, **fields):
+        rules = {"dispatch": {"heartbeat": True} | dispatch, "deadline": 30, "reassign": 1}
+        return run(self.MINERS, rules, 36, rounds=5, faults=faults, **fields)
+
+    def test_a_round_does_not_wait_for_a_miner_that_is_known_to_be_silent(self):
+        outage = {"groups": ["first"], "from": 5}
+        for faults in {"churn": [outage]}, {"churn": [outage | {"effect": "pause"}]}, {"partitions": [outage]}:
+            for dispatch in {}, {"queue": "shared", "prefetch": 1}, {"steal": False}:
+                with self.subTest(faults=faults, dispatch=dispatch):
+                    result = self.rounds(faults, dispatch)
+                    self.assertEqual([round(time_s) for time_s in result.column("rounds", "duration_s")[1:]], [12] * 4)
+                    self.assertEqual(result.summary["lost_share"], 0)
+
+    def test_it_is_slashed_for_each_round_of_its_silence(self):
+        result = self.rounds({"churn": [{"groups": ["first"], "from": 0}]}, {}, **SLASHING)
+        self.assertAlmostEqual(result.column("miners", "stake_at_end")[0], 0.9**5, places=6)
+        self.assertEqual(result.summary["ledger"]["offences"], 5)
+
+    def test_it_works_as_soon_as_it_is_back(self):
+        result = self.rounds({"churn": [{"groups": ["first"], "from": 0, "until": 35.5}]}, {}, **SLASHING)
+        begun_s = [float(row["sent_s"]) for row in result.tables["history"] if row["miner"] == "0"]
+        self.assertAlmostEqual(begun_s[1], 35.5, places=3)
+        self.assertEqual(result.summary["ledger"]["offences"], 1)
+
+    def test_a_round_does_not_wait_for_a_return_behind_an_endless_cut(self):
+        faults = {"churn": [{"groups": ["first"], "effect": "leave", "from": 1, "until": 500}], "hub_outage": [{"from": 2}]}
+        self.assertAlmostEqual(self.rounds(faults, {}).column("rounds", "duration_s")[0], 32, places=3)
+
+    def test_a_sum_of_a_paused_miner_behind_a_cut_is_lost_and_not_late(self):
+        outage = {"groups": ["first"], "from": 1.5}
+        faults = {"churn": [outage | {"effect": "pause"}], "partitions": [outage]}
+        rules = {"dispatch": {"heartbeat": True}, "deadline": 2, "accumulate": True, "message_time": 0.01}
+        rows = run(self.MINERS, rules, 36, faults=faults).tables["history"]
+        self.assertEqual([row["outcome"] for row in rows if (row["miner"], row["shards"]) == ("0", "0")], ["lost"])
+
+    def test_a_round_takes_a_deadline_if_all_are_silent(self):
+        result = self.rounds({"churn": [{"from": 0}]}, {})
+        self.assertEqual([round(time_s) for time_s in result.column("rounds", "duration_s")], [30] * 5)
+
+
 class SlowMiners(unittest.TestCase):
     def test_heartbeats_imply_a_backup_only_for_chunks_that_shrink(self):
         summary = run([STUCK, {"count": 19}], guided(heartbeat=True), 2000).summary

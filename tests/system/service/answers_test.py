@@ -2,6 +2,7 @@
 """What runs and studies say about a service. Usage: answers_test.py PROGRAM RANDOM_ROUNDS"""
 
 import json
+import re
 import shutil
 import sys
 import unittest
@@ -85,14 +86,53 @@ class Runs(ServiceCase):
             self.assert_near(self.load(config), factor, 0.01)
 
     def test_work_goes_on_when_a_long_outage_ends(self):
-        outages = {"hub_outage": [{"from": 50, "until": 400}]}, {"churn": [{"effect": "pause", "from": 50, "until": 400}]}
-        for faults in outages:
+        outage = {"from": 50, "until": 400}
+        for faults in {"hub_outage": [outage]}, {"churn": [outage | {"effect": "pause"}]}:
             for dispatch in SHARED, {"steal": False}:
                 with self.subTest(faults=faults, dispatch=dispatch):
                     config = service({"gap": 1}, 0.1, [{"count": 2}], dispatch, 100, faults=faults)
                     config["protocol"] |= {"deadline": 5, "reassign": 2}
                     self.assertEqual(self.response_times(config)["lost_requests"], 0)
                     self.assertAlmostEqual(self.stored("summary.json")["virtual_time_s"], 400 + 51 * 0.1 / 2, delta=1)
+
+    def test_probes_do_not_know_when_an_outage_ends(self):
+        for until_s, heard_s in (96, 100), (99.5, 100), (100.5, 105):
+            faults = {"hub_outage": [{"from": 9.5, "until": until_s}]}
+            config = service({"gap": 10}, 1, [{"count": 1}], SHARED, 2, faults=faults)
+            config["protocol"] |= {"deadline": 5, "reassign": 2}
+            self.command("run", config, "--history")
+            answered = [row for row in self.table("history.csv") if row["outcome"] == "counted"]
+            self.assertAlmostEqual(min(float(row["sent_s"]) for row in answered if float(row["sent_s"]) > 9), heard_s, 3)
+
+    def test_nobody_waits_for_the_end_of_an_outage_that_an_endless_one_follows(self):
+        faults = {"hub_outage": [{"from": 5, "until": 500}, {"from": 100}]}
+        config = service({"gap": 1}, 0.1, [{"count": 2}], SHARED, 20, faults=faults)
+        config["protocol"] |= {"deadline": 2, "reassign": 1}
+        self.command("run", config)
+        self.assertLess(self.stored("summary.json")["virtual_time_s"], 30)
+
+    def test_the_first_miners_after_an_outage_are_not_overloaded(self):
+        churn = [{"type": "exponential", "up": 200, "down": 20}]
+        faults = {"churn": churn, "hub_outage": [{"from": 60, "until": 90}]}
+        config = service({"rate": 400}, 1, [{"count": 1000}], {"steal": False}, 60_000, faults=faults)
+        config["protocol"] |= {"deadline": 10, "reassign": 4}
+        self.assert_near(self.load(config), 0.4 / (200 / 220 * 120 / 150), 0.03)
+
+    def test_a_backlog_before_miners_join_is_no_overload(self):
+        miners = [{"name": "first"}, {"name": "late", "count": 9}]
+        faults = {"churn": [{"groups": ["late"], "effect": "leave", "from": 0, "until": 100}]}
+        config = service({"gap": 0.125}, 1, miners, {"steal": False}, 8000, faults=faults)
+        self.assert_near(self.load(config), 8 / (1 + 9 * 0.9), 0.01)
+
+    def test_a_miner_gets_the_requests_of_those_that_are_down(self):
+        faults = {"churn": [{"groups": ["small"], "effect": "leave", "from": 250, "until": 750}]}
+        config = service({"gap": 1}, 1, WHALE, {"steal": False}, 1000, faults=faults)
+        self.assert_near(self.load(config), 6 / (6 + 4 * 0.5), 0.01)
+
+    def test_a_large_miner_that_joins_late_is_overloaded(self):
+        faults = {"churn": [{"groups": ["whale"], "effect": "leave", "from": 0, "until": 800}]}
+        said = self.command("run", service({"gap": 0.4}, 1, WHALE, {"steal": False}, 2500, faults=faults))
+        self.assertIn("miner 0 gets 1.50 times", said)
 
     def test_the_set_up_after_an_outage_is_no_time_for_work(self):
         faults = {"churn": [{"groups": ["down"], "from": 100, "until": 200}]}
@@ -105,6 +145,13 @@ class Runs(ServiceCase):
         config = service({"gap": 2e-4}, 1e-4, [{"latency": 0.1}], requests=5000)
         self.assertAlmostEqual(self.response_times(config)["p99_s"], 0.2 + 1e-4, places=4)
 
+    def test_more_open_requests_than_a_core_has_room_for_are_refused(self):
+        config = service({"gap": 4e-5}, 2e-5, [{"latency": 0.1}], {"steal": False}, 12_000)
+        said = self.command("run", config, status=2)
+        needed = re.search(r'a core has room for 4000; set "prefetch" to (\d+)', said)[1]
+        times = self.response_times(config, "--set", f"/protocol/dispatch/prefetch={needed}")
+        self.assertAlmostEqual(times["p99_s"], 0.2 + 2e-5, places=4)
+
     def test_the_wait_for_a_link_counts_as_waiting(self):
         config = service({"rate": 0.5}, 0, [{"bandwidth": "1 Mbit/s"}], requests=20_000)
         times = self.response_times(config, "--set", "/task/shard_size=125kB")
@@ -115,7 +162,7 @@ class Runs(ServiceCase):
             self.command("run", service({"gap": 5}, length, [{"count": 1}], requests=20))
             (self.folder / "out").rename(self.folder / name)
         self.assertRegex(self.call("report", "quick", "slow"), r"shard_time 3 s 3 s 3 s 3.0×")
-        self.assertIn("10 of 20 assignments", self.call("show", "slow"))
+        self.assertRegex(self.call("show", "slow"), "A service has no critical path.* 10 of 20 assignments")
 
     def test_chance_overloads_no_miner_of_a_large_network(self):
         times = self.response_times(service({"rate": 800}, 1, [{"count": 1000}], requests=20_000))
@@ -160,6 +207,24 @@ class Runs(ServiceCase):
         self.assertEqual(self.complaints(CHECKER), "")
         said = self.complaints(CHECKER, lambda config: config["task"]["arrivals"].update(gap=2.5))
         self.assertIn("no request is sent before it arrives", said)
+
+    def test_the_checker_finds_a_service_that_waits_too_long_for_dead_miners(self):
+        for setup in {}, {"setup": {"time": 1}}:
+            config = service({"gap": 1}, 0.1, [{"count": 2}], SHARED, 20, faults={"churn": [{"from": 10.5}]})
+            config["task"] |= setup
+            config["protocol"] |= {"deadline": 2, "reassign": 1}
+            self.command("run", config, "--history")
+            self.assertEqual(self.complaints(CHECKER), "")
+            self.change_table("rounds.csv", lambda rows: rows[0].update(virtual_time_s=1000))
+            self.assertIn("a round ends with its last wait", self.complaints(CHECKER))
+
+    def test_the_checker_finds_a_service_that_sends_nothing_to_a_healthy_miner(self):
+        config = service({"gap": 1}, 0.1, [{"count": 2}], SHARED, 5, faults={"churn": [{"from": 1000}]})
+        config["task"]["setup"] = {"time": 1}
+        config["protocol"]["deadline"] = 2
+        self.command("run", config, "--history")
+        self.change_table("history.csv", list.clear)
+        self.assertIn("work waits for the first miner that comes", self.complaints(CHECKER))
 
     def test_the_checker_finds_a_backup_while_a_request_waits(self):
         self.command("run", service({"gap": 2}, 1, [{"count": 2}], SHARED | {"backups": 1}, 5), "--history")

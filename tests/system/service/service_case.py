@@ -54,6 +54,15 @@ class ServiceCase(unittest.TestCase):
         with (self.folder / "out" / name).open() as rows:
             return list(csv.DictReader(rows))
 
+    def change_table(self, name, change):
+        rows = self.table(name)
+        columns = list(rows[0])
+        change(rows)
+        with (self.folder / "out" / name).open("w") as file:
+            writer = csv.DictWriter(file, columns, lineterminator="\n")
+            writer.writeheader()
+            writer.writerows(rows)
+
     def response_times(self, config, *flags):
         self.command("run", config, "--quiet", *flags)
         return self.stored("summary.json")["response_time"]
