@@ -103,6 +103,7 @@ void CommitAggregate::begin_attempt() {
   ++totals_.attempts;
   votes_.proposer = led_ != nullptr ? *led_->leader : rotation_.next(electorate_.stakes);
   votes_.proof = 0;
+  std::ranges::fill(round_vote_.has_failed, 0);  // A vote is missed only in the attempt that commits.
 }
 
 Request CommitAggregate::make_request(Phase phase) {

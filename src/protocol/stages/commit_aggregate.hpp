@@ -99,7 +99,7 @@ class CommitAggregate final : public CoroutineStage, private engine::WaitConditi
     double latency_s = 0;                     // from `began` to the quorum of precommits, or to the last timeout
     std::vector<std::uint32_t> equivocators;  // validators with contradictory votes, ascending
     std::array<consensus::ProvenDigest, 2> proven{};  // the latest digest for which each half has seen a quorum
-    std::vector<std::uint8_t> has_voted, has_failed;  // [validators] in any phase
+    std::vector<std::uint8_t> has_voted, has_failed;  // [validators] in any phase; the second in the latest attempt
   };
 
   RunParts& parts_;

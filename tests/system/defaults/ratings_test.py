@@ -24,10 +24,12 @@ class Ratings(unittest.TestCase):
         self.assertAlmostEqual(sum(pay[2:]) / sum(pay), sum(work[2:]) / sum(work), places=5)
 
     def test_votes_that_are_slower_than_the_first_timeout_commit(self):
-        validators = [{"count": 4, "latency": "600 ms"}]
-        config = {"rounds": 5, "task": {"type": "synthetic"}, "miners": [{"count": 4}], "validators": validators}
-        votes = WholeRun(PROGRAM, config | {"consensus": "quorum"}).summary["quorum"]
-        self.assertEqual((votes["committed"], votes["attempts"]), (5, 10))
+        validators = [{"count": 7, "latency": "600 ms"}]
+        config = {"rounds": 40, "task": {"type": "synthetic"}, "miners": [{"count": 4}], "validators": validators}
+        config |= {"consensus": "quorum", "incentives": {"slashing": {"missed_votes": 0.01}}}
+        summary = WholeRun(PROGRAM, config).summary
+        self.assertEqual((summary["quorum"]["committed"], summary["quorum"]["attempts"]), (40, 80))
+        self.assertEqual(summary["ledger"]["offences"], 0)
 
     def test_the_rating_deadline_follows_the_pace_of_the_wall_clock(self):
         # The late ratings need 0.2 real seconds. The deadline has 0.05, and would have 5 if it were not scaled.
