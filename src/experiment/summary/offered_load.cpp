@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/offered_load.hpp"
 
+#include "experiment/summary/routed_demand.hpp"
 #include "protocol/dispatch/push_window.hpp"
 #include "tasks/arrival_times.hpp"
 #include "tasks/setup_of_task.hpp"
@@ -15,7 +16,8 @@ namespace {
 class ServiceLoads {
  public:
   ServiceLoads(const Network& network, const protocol::Workload& workload, const NetworkRun& run)
-      : config_(network.config),
+      : network_(network),
+        config_(network.config),
         population_(network.population),
         workload_(workload),
         run_(run),
@@ -28,6 +30,8 @@ class ServiceLoads {
     const auto compare = [&load](const char* part, double factor) {
       if (factor > load.factor) load = {.part = part, .factor = factor};
     };
+    const OfferedLoad of_all = of_all_miners(Limits::all);
+    if (!load.is_overload() && of_all.is_overload()) load = of_all;  // They pass their backlogs to each other.
     if (!load.is_overload() && !run_.working_shares.empty()) compare("available_miners", factor_with_outages());
     if (run_.hub) {
       compare("hub_link", std::max(hub_sends_requests_s(), run_.hub->busy_to_hub_s) / window_s_);
@@ -122,29 +126,17 @@ class ServiceLoads {
     return factor_of_all_miners(Limits::all, [this](MinerIndex miner) { return working_share(miner); });
   }
 
-  // Returns the requests that each miner would get in the whole window, at the rate that it gets while it is up. It
-  // gets those of others only as far as they are down more than itself, since an outage of all moves no request.
-  [[nodiscard]] std::vector<double> routed_requests() const {
-    std::vector<double> routed = service_.expected_requests;
-    double of_working_miners = 0;
-    for (MinerIndex miner = 0; miner < routed.size(); ++miner)
-      of_working_miners += routed[miner] * working_share(miner);
-    if (run_.working_shares.empty() || of_working_miners == 0) return routed;
-    for (MinerIndex miner = 0; miner < routed.size(); ++miner) {
-      const double share = working_share(miner);
-      routed[miner] *= share > 0 ? std::max(1.0, share * requests_ / of_working_miners) : 0;
-    }
-    return routed;
-  }
-
   [[nodiscard]] OfferedLoad of_busiest_miner(Limits limits) const {
-    const std::vector<double> routed = routed_requests();
+    std::vector<double> working(population_.size());
+    for (MinerIndex miner = 0; miner < working.size(); ++miner) working[miner] = working_share(miner);
+    const std::vector<RoutedDemand> demand = routed_demand(network_, run_, working, window_s_);
     OfferedLoad load{.part = "miner", .has_miner = true};
     std::uint64_t routed_miners = 0;
     double least = INFINITY;
     for (MinerIndex miner = 0; miner < population_.size(); ++miner) {
-      if (routed[miner] == 0) continue;
-      const double factor = routed[miner] * pace_s(miner, limits) / window_s_;
+      if (demand[miner].requests == 0) continue;
+      double factor = demand[miner].requests * pace_s(miner, limits) / window_s_;
+      if (demand[miner].sheds_backlog) factor = std::min(1.0, factor);
       ++routed_miners;
       least = std::min(least, factor);
       if (factor > 1) ++load.overloaded_miners;
@@ -178,6 +170,7 @@ class ServiceLoads {
     return half / std::max(1.0, half - added);
   }
 
+  const Network& network_;
   const ExperimentConfig& config_;
   const protocol::Population& population_;
   const protocol::Workload& workload_;

@@ -71,8 +71,7 @@ void ServiceTally::add(Round round, const ServiceWindow& window, std::span<const
   totals.middle_backlog += window.totals.middle_backlog;
   totals.last_backlog += window.totals.last_backlog;
   for (const Duration time : window.response_times) response_times.add(time);
-  for (std::size_t place = 0; place < window.expected_requests.size(); ++place)
-    expected_requests[miners[place]] += window.expected_requests[place];
+  for (std::size_t place = 0; place < window.routing.size(); ++place) routing[miners[place]] += window.routing[place];
   if (window.backlog.peak() <= backlog.peak()) return;
   backlog = window.backlog;
   backlog_round = round;

@@ -7,6 +7,8 @@
 #include "stakemine/core/ids.hpp"
 #include "stakemine/core/time.hpp"
 
+#include "protocol/books/routing.hpp"
+
 #include <cstdint>
 #include <span>
 #include <vector>
@@ -72,20 +74,20 @@ struct ServiceWindow {
   WindowTotals totals{};
   std::vector<Duration> response_times{};
   BacklogCurve backlog{};
-  std::vector<double> expected_requests{};  ///< [places] by the weights of all miners; empty with a shared queue
+  std::vector<Routing> routing{};  ///< [places]; empty with a shared queue
 };
 
 struct ServiceTally {
   WindowTotals totals;
   ResponseTimes response_times;
-  BacklogCurve backlog;                   ///< of the window with the largest one
-  Round backlog_round = 0;                ///< that window
-  std::vector<double> expected_requests;  ///< [miners] over all windows
-  std::uint32_t prefetch = 0;             ///< as the run has used it
+  BacklogCurve backlog;          ///< of the window with the largest one
+  Round backlog_round = 0;       ///< that window
+  std::vector<Routing> routing;  ///< [miners] over all windows
+  std::uint32_t prefetch = 0;    ///< as the run has used it
 
   /// \param miners has the miner at each place.
   void add(Round round, const ServiceWindow& window, std::span<const MinerIndex> miners);
-  void serialize(Archive& archive) { archive(totals, response_times, backlog, backlog_round, expected_requests); }
+  void serialize(Archive& archive) { archive(totals, response_times, backlog, backlog_round, routing); }
 };
 
 }  // namespace stakemine::protocol

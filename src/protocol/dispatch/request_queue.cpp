@@ -106,7 +106,7 @@ ServiceWindow RequestQueue::finish(VirtualTime now) {
   window_.totals.answered = window_.response_times.size();
   window_.totals.arrivals_s = seconds(traffic_.arrivals.back() - traffic_.begin);
   window_.totals.duration_s = seconds(now - traffic_.begin);
-  if (!is_shared_) window_.expected_requests = traffic_.router.divide(static_cast<double>(window_.totals.requests));
+  if (!is_shared_) window_.routing = traffic_.router.routing();
   return std::move(window_);
 }
 

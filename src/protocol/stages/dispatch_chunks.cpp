@@ -15,7 +15,7 @@ namespace stakemine::protocol {
 DispatchChunks::DispatchChunks(RunParts& parts) : parts_(parts) {
   if (!parts.workload.has_arrivals()) return;
   service_.emplace();
-  service_->expected_requests.resize(parts.population.size());
+  service_->routing.resize(parts.population.size());
   service_->prefetch = parts.setup.protocol.dispatch->prefetch;
 }
 

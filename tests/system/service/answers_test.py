@@ -129,6 +129,26 @@ class Runs(ServiceCase):
         config = service({"gap": 1}, 1, WHALE, {"steal": False}, 1000, faults=faults)
         self.assert_near(self.load(config), 6 / (6 + 4 * 0.5), 0.01)
 
+    def test_a_miner_keeps_its_requests_during_outages_that_nobody_notices(self):
+        short = [{"groups": ["whale"], "from": at, "until": at + 10} for at in range(20, 3000, 30)]
+        for faults in {"churn": [outage | {"effect": "pause"} for outage in short]}, {"partitions": short}:
+            config = service({"gap": 0.75}, 1, WHALE, {"steal": False, "heartbeat": True}, 4000, faults=faults)
+            config["protocol"] |= {"deadline": 60, "reassign": 2}
+            self.assertRegex(self.command("run", config), r"overloaded: miner 0 gets 1\.[12]\d times")
+
+    def test_a_miner_whose_crashes_pass_its_backlog_on_is_not_overloaded(self):
+        faults = {"churn": [{"groups": ["whale"], "from": at, "until": at + 10} for at in range(60, 2000, 70)]}
+        config = service({"gap": 0.5}, 1, WHALE, {"steal": False}, 4000, faults=faults)
+        config["protocol"] |= {"deadline": 2, "reassign": 3}
+        times = self.response_times(config)
+        self.assertLess(times["p99_s"], 40)
+        self.assertEqual((times["load"]["factor"], times["load"]["miner"]), (1, 0))
+
+    def test_pauses_overload_no_miner_of_a_large_network_by_chance(self):
+        faults = {"churn": [{"type": "exponential", "up": 18, "down": 2, "effect": "pause"}]}
+        config = service({"rate": 700}, 1, [{"count": 1000}], {"steal": False}, 30_000, faults=faults)
+        self.assert_near(self.load(config), 0.7 / 0.9, 0.03)
+
     def test_a_large_miner_that_joins_late_is_overloaded(self):
         faults = {"churn": [{"groups": ["whale"], "effect": "leave", "from": 0, "until": 800}]}
         said = self.command("run", service({"gap": 0.4}, 1, WHALE, {"steal": False}, 2500, faults=faults))
