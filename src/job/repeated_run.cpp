@@ -9,6 +9,7 @@
 #include "stakemine/report/stored_run.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 #include <fmt/core.h>
 
@@ -27,8 +28,11 @@ bool equals_its_file(const experiment::ExperimentConfig& config) {
 bool have_other_results(const StoredRun& before, const StoredRun& now) {
   if (before.result.summary.interrupted || now.result.summary.interrupted) return false;
   if (before.manifest.digest != now.manifest.digest) return true;
-  const auto is_in_both = [](const MetricDifference& figure) { return figure.left && figure.right; };
-  return std::ranges::any_of(metric_differences(before.summary, now.summary), is_in_both);
+  const auto differs_in_both = [](const MetricDifference& figure) {
+    constexpr double kRounding = 1e-12;  // A release may add up a figure in another order.
+    return figure.left && figure.right && std::abs(figure.relative().value_or(1)) > kRounding;
+  };
+  return std::ranges::any_of(metric_differences(before.summary, now.summary), differs_in_both);
 }
 
 }  // namespace

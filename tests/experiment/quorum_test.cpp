@@ -16,7 +16,7 @@ constexpr std::uint64_t kRounds = 12;
 
 struct Wanted {
   std::string validators = R"([{"count": 4, "stake": 100}])";
-  std::string consensus = R"({"type": "quorum", "timeout": "200 ms", "attempts": 5})";
+  std::string consensus = R"({"type": "quorum", "timeout": "200 ms", "timeout_step": 0, "attempts": 5})";
   std::string incentives = R"({"reward": "work"})";
   std::string more = "";
   std::string runtime = R"({"threads": 1})";

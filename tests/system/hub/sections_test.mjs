@@ -93,11 +93,11 @@ const usual = {
   'privacy': () => expectIn(shipped('private-clinics'), 'Privacy lost by round', 'Secure aggregation: its phases'),
   'the cost of faults': () => expectIn(shipped('faulty-star', {'/report/fault_baselines': true}), 'Fault removed'),
 
-  async 'an interval that is cut at 0 is written by its ends'() {
+  async 'an interval that is cut at 100 % is written by its ends'() {
     const base = file({...kTiming, rounds: 5, faults: {loss: {rate: 0.1}}, protocol: {deadline: '10 s'}});
     const axes = [along('/miners/0/count', [4, 5]), along('/faults/loss/rate', [0.1, 0.2])];
     const page = await expectIn(sweep(axes, {base, metrics: ['lost_share']}), 'with its 95 % interval');
-    assert.match(await page.evaluate('document.body.textContent'), /% \(0(\.0)?\s% to [\d.]+\s%\)/);
+    assert.match(await page.$eval('#cross table', (found) => found.textContent), /%\s\([\d.]+\s% to 100\s%\)/);
   },
 
   'a sweep as a heat map': () => expectIn(

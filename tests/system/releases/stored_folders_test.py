@@ -459,7 +459,8 @@ class ReleaseWithPlainRuns(ReleaseWithAllStudies):
                     self.assertIn(NOT_REPEATED, messages)
                     continue
                 self.assert_same_cells(read_rows(f"{name}/rounds.csv"), read_rows(f"{name}-again/rounds.csv"))
-                self.assertTrue(self.has_other_math or NOT_REPEATED not in messages, messages)
+                has_corrected_figure = name == "plain-leave"  # The causes of its waits are divided differently.
+                self.assertTrue(self.has_other_math or (NOT_REPEATED in messages) == has_corrected_figure, messages)
 
     def test_the_stored_base_of_a_sweep_gets_the_same_defaults(self):
         for name in (f"plain-{kind}" for kind in PLAIN if kind != "buffer"):

@@ -195,7 +195,7 @@ class VoidRounds(unittest.TestCase):
             self.assertEqual(len(result.tables["results"]), rows)
 
     def test_failed_votes_get_a_warning_and_their_cause(self) -> None:
-        result = run(None, consensus={"type": "quorum", "timeout": "20 ms"})
+        result = run(None, consensus={"type": "quorum", "timeout": "20 ms", "timeout_step": 0})
         self.assertRegex(result.findings, "(?s)timeouts of votes [1-9].*in 8 of 8 rounds, validators committed nothing")
 
 
