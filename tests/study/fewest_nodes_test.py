@@ -80,6 +80,11 @@ class FewestNodes(Case):
         decided, largest = self.printed_json("sweep", "check.json", "--seeds=200")["summary"]
         self.assertLess(decided["mean"], 1.06 * largest["mean"])
 
+    def test_the_curve_says_why_its_best_settings_are_slower(self):
+        network = tasks(8, "1 s") | {"miners": [{"count": 2}, {"name": "dead", "count": 2}], "protocol": {"deadline": 2.2}}
+        said = self.scale(network | {"faults": {"churn": [{"groups": ["dead"], "from": 0}]}}, "4,8")
+        self.assertIn("slower settings are better if they lose less work", said)
+
     @slow
     def test_the_curve_with_the_best_settings_has_times_that_were_simulated(self):
         self.scale(LARGE_INPUTS, "2,5,80")

@@ -30,8 +30,6 @@ class ServiceLoads {
     const auto compare = [&load](const char* part, double factor) {
       if (factor > load.factor) load = {.part = part, .factor = factor};
     };
-    const OfferedLoad of_all = of_all_miners(Limits::all);
-    if (!load.is_overload() && of_all.is_overload()) load = of_all;  // They pass their backlogs to each other.
     if (!load.is_overload() && !run_.working_shares.empty()) compare("available_miners", factor_with_outages());
     if (run_.hub) {
       compare("hub_link", std::max(hub_sends_requests_s(), run_.hub->busy_to_hub_s) / window_s_);
@@ -129,14 +127,13 @@ class ServiceLoads {
   [[nodiscard]] OfferedLoad of_busiest_miner(Limits limits) const {
     std::vector<double> working(population_.size());
     for (MinerIndex miner = 0; miner < working.size(); ++miner) working[miner] = working_share(miner);
-    const std::vector<RoutedDemand> demand = routed_demand(network_, run_, working, window_s_);
+    const std::vector<double> demand = routed_demand(network_, run_, working, window_s_);
     OfferedLoad load{.part = "miner", .has_miner = true};
     std::uint64_t routed_miners = 0;
     double least = INFINITY;
     for (MinerIndex miner = 0; miner < population_.size(); ++miner) {
-      if (demand[miner].requests == 0) continue;
-      double factor = demand[miner].requests * pace_s(miner, limits) / window_s_;
-      if (demand[miner].sheds_backlog) factor = std::min(1.0, factor);
+      if (demand[miner] == 0) continue;
+      const double factor = demand[miner] * pace_s(miner, limits) / window_s_;
       ++routed_miners;
       least = std::min(least, factor);
       if (factor > 1) ++load.overloaded_miners;

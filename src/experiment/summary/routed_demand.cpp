@@ -28,8 +28,8 @@ struct GroupTimes {
 
 }  // namespace
 
-std::vector<RoutedDemand> routed_demand(const Network& network, const NetworkRun& run, std::span<const double> working,
-                                        double window_s) {
+std::vector<double> routed_demand(const Network& network, const NetworkRun& run, std::span<const double> working,
+                                  double window_s) {
   const protocol::Population& population = network.population;
   const protocol::ServiceTally& service = *run.service;
   const double deadline_share = network.config.protocol.deadline_s.value_or(0) / window_s;
@@ -43,17 +43,16 @@ std::vector<RoutedDemand> routed_demand(const Network& network, const NetworkRun
   }
   const double mean_keeping = kept_requests / static_cast<double>(service.totals.requests);
 
-  std::vector<RoutedDemand> demand(population.size());
+  std::vector<double> demand(population.size());
   for (MinerIndex miner = 0; miner < population.size(); ++miner) {
-    const protocol::Routing& routing = service.routing[miner];
-    demand[miner].sheds_backlog = routing.handovers > run.totals.rounds();
+    const double by_weight = service.routing[miner].by_weight;
     if (mean_keeping == 0) {  // All miners are gone.
-      demand[miner].requests = routing.by_weight;
+      demand[miner] = by_weight;
     } else if (working[miner] > 0) {
       // An outage of all moves no request, so a miner gets more only as far as the others are down more than itself.
       const double from_others = std::max(1.0, keeping[miner] / mean_keeping);
       const GroupTimes& group = groups[population.group[miner]];
-      demand[miner].requests = routing.by_weight * from_others * group.keeping / group.working;
+      demand[miner] = by_weight * from_others * group.keeping / group.working;
     }
   }
   return demand;

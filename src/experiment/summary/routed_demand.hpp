@@ -12,15 +12,10 @@
 
 namespace stakemine::experiment {
 
-struct RoutedDemand {
-  double requests = 0;  ///< that a miner without outages would have to serve in all windows, for the same load
-  /// Its failures keep passing its waiting requests to the others, so its queue cannot grow for long.
-  bool sheds_backlog = false;
-};
-
-/// Returns an entry for each miner. \param working [miners] the share of the time in which each can work.
+/// Returns for each miner how many requests would be the same load for it without outages.
+/// \param working [miners] the share of the time in which each can work.
 /// \param window_s the time in which the requests of all rounds arrive.
-[[nodiscard]] std::vector<RoutedDemand> routed_demand(const Network& network, const NetworkRun& run,
-                                                      std::span<const double> working, double window_s);
+[[nodiscard]] std::vector<double> routed_demand(const Network& network, const NetworkRun& run,
+                                                std::span<const double> working, double window_s);
 
 }  // namespace stakemine::experiment

@@ -63,7 +63,7 @@ std::string short_window_warning(const Network& network, const NetworkRun& run, 
   if (window_s >= kMinResponsesInWindow * report.mean_s->value_or(0)) return {};
   return fmt::format(
       "the requests of a round arrive within fewer than {} response times, so the queues have not settled and the "
-      "response times may be too short; raise /task/shards",
+      "response times depend on the number of requests; raise /task/shards",
       kMinResponsesInWindow);
 }
 

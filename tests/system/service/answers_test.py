@@ -136,13 +136,11 @@ class Runs(ServiceCase):
             config["protocol"] |= {"deadline": 60, "reassign": 2}
             self.assertRegex(self.command("run", config), r"overloaded: miner 0 gets 1\.[12]\d times")
 
-    def test_a_miner_whose_crashes_pass_its_backlog_on_is_not_overloaded(self):
+    def test_crashes_do_not_hide_the_overload_of_a_miner(self):
         faults = {"churn": [{"groups": ["whale"], "from": at, "until": at + 10} for at in range(60, 2000, 70)]}
         config = service({"gap": 0.5}, 1, WHALE, {"steal": False}, 4000, faults=faults)
         config["protocol"] |= {"deadline": 2, "reassign": 3}
-        times = self.response_times(config)
-        self.assertLess(times["p99_s"], 40)
-        self.assertEqual((times["load"]["factor"], times["load"]["miner"]), (1, 0))
+        self.assertIn("miner 0 gets 1.20 times the work that it can do, so its backlog grows", self.command("run", config))
 
     def test_pauses_overload_no_miner_of_a_large_network_by_chance(self):
         faults = {"churn": [{"type": "exponential", "up": 18, "down": 2, "effect": "pause"}]}
