@@ -8,11 +8,10 @@
 namespace stakemine::protocol {
 
 Silences::Silences(const network::Availability* nodes, network::MessageFaults* messages, Duration deadline)
-    : present_(nodes),
-      messages_(messages),
-      has_cuts_(messages != nullptr && messages->has_cuts()),
-      deadline_(deadline) {
-  if (nodes != nullptr) nodes_ = *nodes;
+    : messages_(messages), has_cuts_(messages != nullptr && messages->has_cuts()), deadline_(deadline) {
+  if (nodes == nullptr) return;
+  present_ = *nodes;
+  nodes_ = *nodes;
 }
 
 VirtualTime Silences::look_back(MinerIndex miner, VirtualTime now) {
@@ -59,7 +58,8 @@ VirtualTime Silences::begin_around(MinerIndex miner, VirtualTime time, VirtualTi
 }
 
 bool Silences::is_given_up(MinerIndex miner, VirtualTime now) {
-  const bool is_down = present_ != nullptr && present_->down_until(miner, now) > now;
+  if (present_) present_->forget_before(miner, now);
+  const bool is_down = present_ && present_->down_until(miner, now) > now;
   if (is_down) return has_been_silent(miner, now);
   const bool is_cut_off = has_cuts_ && messages_->end_of_cuts(messages_->hop_of(miner), now) > now;
   return is_cut_off && has_been_silent(miner, now);

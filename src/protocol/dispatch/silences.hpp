@@ -15,7 +15,7 @@ namespace stakemine::protocol {
 /// The class looks back for one deadline from `now`. Only the coordinator's thread may use it.
 class Silences {
  public:
-  /// \param nodes, messages are null if the config has no such faults. They must outlive this.
+  /// \param nodes, messages are null if the config has no such faults. The second must outlive this.
   Silences(const network::Availability* nodes, network::MessageFaults* messages, Duration deadline);
 
   /// Returns the beginning of the miner's first silence that lasts until `time` or longer, or kNever.
@@ -50,9 +50,9 @@ class Silences {
   /// Returns how long retransmissions delay a round trip. It is at least a deadline if the round trip fails.
   [[nodiscard]] Duration delay_of_round_trip(MinerIndex miner, std::uint64_t message, VirtualTime time) const;
 
-  const network::Availability* present_;  // the original of `nodes_`, for questions about the present
-  // This copy answers questions about the past. The original searches from the present on, and would replay all outages
-  // to find an earlier one.
+  // These two copies answer questions about the present, and about the last deadline. A copy that is asked about an
+  // earlier time than before replays all outages.
+  std::optional<network::Availability> present_;
   std::optional<network::Availability> nodes_;
   network::MessageFaults* messages_;
   bool has_cuts_;
