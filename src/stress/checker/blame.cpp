@@ -101,9 +101,8 @@ double silent_rounds(const CheckedRun& run, std::uint32_t miner) {
   if (run.outages.empty()) return static_cast<double>(run.rounds.size());
   return static_cast<double>(std::ranges::count_if(run.rounds, [&](const CheckedRound& round) {
     const Silence silence{run, {.round = round.number, .miner = miner}};
-    const bool begins_silent = not_after(silence.first_s(round.began_s), round.began_s);
-    const bool may_lack_work = begins_silent || !run.is_simulated;
-    return may_lack_work && std::ranges::count(round.rows, miner, &HistoryRow::miner) == 0;
+    const bool is_silent = not_after(silence.first_s(round.began_s), round.virtual_time_s);
+    return is_silent && std::ranges::count(round.rows, miner, &HistoryRow::miner) == 0;
   }));
 }
 

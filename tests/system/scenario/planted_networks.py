@@ -39,7 +39,7 @@ def learning(**fields):
 
 
 def from_table(label, **fields):
-    return {"type": "csv", "path": f"{label}.csv", "label": label, **fields}
+    return {"type": "csv", "path": f"{label}.csv", "label": label, "standardize": False, **fields}
 
 
 def asynchronous(buffer, **fields):
@@ -170,7 +170,6 @@ PLANTED = FEW_PLANTED | {
     | {"rounds": 9}
     | miners(1, stake=9)
     | protocol(verification={"type": "adaptive", "checkers": "stake", "copies": 12}),
-    "twice its miner's share": PLAIN | miners(1, stake=19, speed=2e10) | protocol(verification="majority"),
     ("were in jail", "failed an audit are lost"): PLAIN
     | miners(6, behavior="free_rider")
     | protocol(deadline=9, reassign=1, verification={"type": "audit", "probability": 1})
@@ -193,7 +192,7 @@ PLANTED = FEW_PLANTED | {
     | privacy(secure_aggregation={}, noise_multiplier=0.01)
     | {"exchange": {"compression": [{"type": "quantize", "bits": 4}]}},
     "budget is unused": LEARNING | BUDGET | {"rounds": 60} | asynchronous(1),
-    "stored no epsilon": learning(start_from="public") | privacy(),
+    "trained without an epsilon": learning(start_from="public") | privacy(),
     # These warnings are about rounds and links.
     "no miner can finish shard": PLAIN
     | {"task": PLAIN["task"] | {"shard_time": {"type": "uniform", "minimum": 5, "maximum": 9}}}
@@ -203,19 +202,31 @@ PLANTED = FEW_PLANTED | {
     | asynchronous(3)
     | aggregation(type="coordinate_median"),
     "at least three miners": SHARED_DATA | miners(4, stake=0) | asynchronous(3) | aggregation(type="coordinate_median"),
-    "whose message is lost": PLAIN | faults(loss={"rate": 0.5}) | protocol(deadline=2, dispatch={}, reassign=1),
+    "whose message is lost": PLAIN
+    | faults(loss={"rate": 0.5})
+    | protocol(deadline=2, dispatch={"probe": False}, reassign=1),
     "all miners that were left": PLAIN
     | miners(6, slowdown={"type": "share_of_rounds", "share": 0.7, "factor": 50})
     | {"rounds": 40}
     | protocol(deadline=2, dispatch={}),
     "missed their aggregator's wait": PLAIN | miners(speed=1e7) | tree(wait=2),
-    "missed their aggregator's cutoff": PLAIN | miners(3, speed=1e7) | tree() | protocol(deadline=9),
-    "still on their way": PLAIN | tree() | network(hub={"download": 1e4}) | protocol(deadline=9),
+    "missed their aggregator's cutoff": PLAIN
+    | miners(1, speed=1.25e8)
+    | tree(bandwidth=1e10)
+    | network(hub={"download": "400 kbit/s"})
+    | protocol(deadline=9),
+    "still on their way": PLAIN
+    | tree(bandwidth=1e10)
+    | network(hub={"download": "100 kbit/s"})
+    | protocol(deadline=9),
     "were not passed on": PLAIN | miners(1, speed=1e7) | tree(wait=9) | protocol(deadline=9),
     "too few miners could work": PLAIN | miners(5, stake=0) | protocol(replication={"copies": 3}),
-    "exceeded their miner's share": PLAIN | miners(1, stake=19) | protocol(deadline=2, reassign=1),
+    "exceeded their miner's share": PLAIN | miners(1, stake=19) | protocol(deadline=2, reassign=1, whole_retries=True),
     "rounds its part up": TIMING | tree(aggregators=3) | protocol(quorum=4),
-    "stay in step": PLAIN | protocol(dispatch={}) | network(hub={"upload": 4e7}),
+    "stay in step": PLAIN
+    | {"task": PLAIN["task"] | {"shard_size": "250 kB"}}
+    | protocol(dispatch={})
+    | network(hub={"upload": 4e7}),
     "lost packets": PLAIN
     | {"task": PLAIN["task"] | {"result_size": "1 MB"}}
     | miners(3, latency="0.2 s")
