@@ -57,7 +57,9 @@ void check_numbers(const Json& summary, const std::filesystem::path& run, std::v
     if (const std::string_view fault = fault_of(pointer, number); !fault.empty())
       broken.push_back(fmt::format("summary.json: {} {}: {}", pointer, fault, number));
   }
-  for (const char* file : {"rounds.csv", "waits.csv", "miners.csv"})
+  std::vector<const char*> files{"rounds.csv", "miners.csv"};
+  if (!summary.contains("response_time")) files.push_back("waits.csv");  // A service has no critical path.
+  for (const char* file : files)
     for (const auto& [name, values] : read_numbers(run / file))
       for (const double value : values) {
         if (fault_of(name, value).empty()) continue;

@@ -129,6 +129,12 @@ class SetUp(ServiceCase):
         self.assertAlmostEqual(summary["response_time"]["lost_requests"], 31, delta=1)
         self.assertLess(summary["virtual_time_s"], 100)
 
+    def test_a_miner_that_crashes_before_its_report_is_handled_is_down(self):
+        rules = {"deadline": 14, "message_time": 1}
+        self.summary(batch([{"name": "a", "count": 5}], 5, rules, size=0, time=0.1, faults=outage("crash", 5.5, 5.6)), "--history")
+        self.assertEqual({row["outcome"] for row in self.table("history.csv")}, {"down"})
+        self.assertEqual(self.complaints(CHECKER), "")
+
     def test_no_miner_is_slashed_for_a_download_that_the_hub_has_lost(self):
         faults = {"hub_outage": [{"from": 2, "until": 3}]}
         config = service({"gap": 1}, 0.1, [{"count": 1}], None, 40, faults=faults, network=LINKS)
