@@ -78,7 +78,8 @@ FILES = {
     "trace.csv": "node,down_from,down_until\n0,9000,9001\n",
     "hosts.gml": 'graph [ node [ id 0 host_bandwidth_up "1 Gbit" ] node [ id 1 ] edge [ source 0 target 1 ] ]',
 }
-EARLIER_RUNS = {"public": LEARNING}
+FIXED_DATA = DATA | {"random_state": 1}
+EARLIER_RUNS = {"public": learning(data=FIXED_DATA)}
 
 SHARED_DATA = learning(placement="coordinator")
 BUDGET = {"privacy": {"clip": 1, "budget": 1}}
@@ -128,7 +129,7 @@ PLANTED = FEW_PLANTED | {
     "needs single updates": LEARNING | tree() | yuma(),
     tuple(f"link/{key} has no effect" for key in LINK): PLAIN | miners(6, **LINK) | network(link=LINK),
     "the nodes of /network/topology": PLAIN | network(type="graph", topology={"path": "hosts.gml"}, hub={"node": "0"}),
-    "own models also begin": learning(start_from="public", compare=True),
+    "own models also begin": learning(data=FIXED_DATA, start_from="public", compare=True),
     "shuts out 4 honest": PLAIN | miners(stake=100) | {"identity": {"minimum_stake": 10}},
     "the trace's first outage": PLAIN | faults(churn=[{"type": "trace", "path": "trace.csv"}]) | protocol(deadline=9),
     # These warnings are about the outcome and the model.
@@ -192,7 +193,7 @@ PLANTED = FEW_PLANTED | {
     | privacy(secure_aggregation={}, noise_multiplier=0.01)
     | {"exchange": {"compression": [{"type": "quantize", "bits": 4}]}},
     "budget is unused": LEARNING | BUDGET | {"rounds": 60} | asynchronous(1),
-    "trained without an epsilon": learning(start_from="public") | privacy(),
+    "trained without an epsilon": learning(data=FIXED_DATA, start_from="public") | privacy(),
     # These warnings are about rounds and links.
     "no miner can finish shard": PLAIN
     | {"task": PLAIN["task"] | {"shard_time": {"type": "uniform", "minimum": 5, "maximum": 9}}}
