@@ -216,6 +216,11 @@ ChunkRound::ChunkRound(const CheckedRun& its_run, const CheckedRound& its_round)
 
 bool ChunkRound::is_overdue(const Assignment& work) const {
   if (work.arrived_s != kNoTime || run.deadline_s == kNoTime) return false;
+  // A chunk may join its miner's set-up at the very moment at which that is given up.
+  const auto ends_with_setup = [&](const Assignment* other) {
+    return is_held(*other) && other->ended_s == work.ended_s;
+  };
+  if (work.ended_s == work.sent_s && std::ranges::any_of(of_miners.at(work.miner), ends_with_setup)) return true;
   if (run.has_heartbeats && !is_held(work))
     return may_end_in_silence(run, work) &&
            (rules.prefetch > 0 || not_after(work.timed_from_s + run.deadline_s, work.ended_s));

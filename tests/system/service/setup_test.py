@@ -135,6 +135,14 @@ class SetUp(ServiceCase):
         self.assertEqual({row["outcome"] for row in self.table("history.csv")}, {"down"})
         self.assertEqual(self.complaints(CHECKER), "")
 
+    def test_the_checker_accepts_a_chunk_that_joins_it_as_it_is_given_up(self):
+        rules = {"dispatch": {"queue": "guided", "heartbeat": True, "prefetch": 2}, "deadline": 2, "reassign": 0}
+        miners = [{"stake": 5, "latency": 0.05}, {"cores": 3, "latency": 0.05}]
+        config = batch(miners, 38, rules, size=0, time=12, faults={"loss": {"rate": 0.5}}, seed=5553)
+        self.summary(config, "--history")
+        self.assertTrue(any(row["sent_s"] == row["ended_s"] for row in self.table("history.csv")))
+        self.assertEqual(self.complaints(CHECKER), "")
+
     def test_no_miner_is_slashed_for_a_download_that_the_hub_has_lost(self):
         faults = {"hub_outage": [{"from": 2, "until": 3}]}
         config = service({"gap": 1}, 0.1, [{"count": 1}], None, 40, faults=faults, network=LINKS)
