@@ -52,6 +52,25 @@ TEST_F(ReturnChecker, CatchesAChunkForASilentMiner) {
   expect_caught("law 4", "a miner gets no chunk");
 }
 
+// Miner 1 does the only shard of each round, and the second round begins after 2 s.
+TEST_F(RoundChecker, CatchesAPenaltyForASilenceThatHasCostNoWork) {
+  constexpr const char* kOwnFaults = "a miner loses stake only for its own faults";
+  const auto with_pause = [&](const std::string& period) {
+    changes_ = {"/rounds=2", "/task/shards=1", R"(/miners=[{"name": "a"}, {"name": "b"}])",
+                R"(/protocol={"deadline": 1.5, "dispatch": {"heartbeat": true}})",
+                R"(/faults={"churn": [{"groups": ["a"], "effect": "pause", )" + period + "}]}"};
+  };
+  tables_ = {.history = {{1, 1, 0, 1, 0, 0.5, 1.5, 2, 2, counted}, {2, 1, 0, 1, 2, 2.5, 3.5, 4, 4, counted}},
+             .rounds = {{2, 1, 0}, {4, 1, 0}},
+             .miners = {{0, 0, 0.5}, {2, 2e9, 1}}};
+  with_pause(R"("from": 0.4)");
+  EXPECT_THAT(violations(), testing::Not(testing::Contains(testing::HasSubstr(kOwnFaults))));
+  for (const char* const period : {R"("from": 0.6)", R"("from": 2.1)", R"("from": 0, "until": 1.9)"}) {
+    with_pause(period);
+    expect_caught("law 7", kOwnFaults);
+  }
+}
+
 TEST_F(ReturnChecker, CatchesAFirstChunkForASilentMinerWhileAnotherIsHeard) {
   changes_.insert(changes_.end(), {"/task/shards=2", R"(/miners=[{"name": "a"}, {"name": "b"}])"});
   tables_ = {

@@ -32,6 +32,7 @@ namespace stakemine::experiment {
 namespace {
 
 constexpr double kTimerBytes = 250, kChunkBytes = 400;
+constexpr double kOpenChunkBytes = 1500;
 constexpr double kDispatchedMinerBytes = 2600;  // with a few chunks; chunk_bytes() counts more
 
 struct RouteShape {
@@ -93,14 +94,13 @@ double most_open_chunks(const ExperimentConfig& config, std::uint64_t shards) {
     workers +=
         static_cast<double>(protocol::workers_of(rules, static_cast<double>(usable_cores(config, group)), shards)) *
         static_cast<double>(group.nodes());
-  const bool pushes = tasks::arrivals_of(config.task) != nullptr && !rules.steal && rules.prefetch == 0;
-  return workers * (pushes ? protocol::largest_window(workers, shards) : 1 + rules.prefetch);
+  const bool pushes = tasks::arrivals_of(config.task) != nullptr && protocol::has_growing_windows(rules);
+  return workers * (pushes ? protocol::kSmallestWindow : 1 + rules.prefetch);
 }
 
 // An open chunk has its messages. Each chunk has entries in the plan, the books and the history, and an update that
 // attackers may need twice.
 double chunk_bytes(const ExperimentConfig& config, std::uint64_t shards, double update_bytes, double copies) {
-  constexpr double kOpenChunkBytes = 1500;
   const protocol::ProtocolConfig rules = protocol_with_defaults(config);
   const auto chunks = static_cast<double>(protocol::most_chunks(rules, shards, config.miner_count()));
   // A request needs less memory than a chunk, because a service records no critical path.
@@ -112,6 +112,20 @@ double chunk_bytes(const ExperimentConfig& config, std::uint64_t shards, double 
 
 std::string in_gigabytes(double bytes) {
   return bytes < 1e11 ? fmt::format("{:.3g} GB", bytes / 1e9) : fmt::format("{:.0f} GB", bytes / 1e9);
+}
+
+// The requests that are on their way follow from the latencies and the traffic.
+void check_pushed_requests(const Network& network, const protocol::Workload& workload, double other_bytes) {
+  const protocol::ProtocolConfig rules = protocol_with_defaults(network.config);
+  if (!workload.has_arrivals() || !protocol::has_growing_windows(*rules.dispatch)) return;
+  const double requests = protocol::further_pushed_requests(rules, network.population, workload);
+  const double bytes = other_bytes + kOpenChunkBytes * requests;
+  const double limit = limit_or_usable_bytes(network.config.runtime.memory_limit_bytes);
+  if (bytes <= limit) return;
+  throw OutOfMemory<UserError>(fmt::format(
+      "{}: /task/arrivals: with up to {:.0f} requests on their way at once, the run would need about {} of memory, and "
+      "{} may be used; simulate a part of the miners with their part of the requests",
+      network.config.file, requests, in_gigabytes(bytes), in_gigabytes(limit)));
 }
 
 // The number of pieces follows from the stakes, so the config alone does not tell it.
@@ -196,7 +210,10 @@ void check_chunks(const Network& network, const protocol::Workload& workload) {
   const double bytes =
       chunk_bytes(config, workload.shards(), sizeof(double) * static_cast<double>(workload.update_size()), 1);
   const double limit = limit_or_usable_bytes(config.runtime.memory_limit_bytes);
-  if (bytes <= limit && most_open_chunks(config, workload.shards()) < 0x1p32) return;
+  if (bytes <= limit && most_open_chunks(config, workload.shards()) < 0x1p32) {
+    check_pushed_requests(network, workload, bytes);
+    return;
+  }
   const bool sizes_chunks = protocol::queue_of(config.protocol).sizes_chunks;
   throw OutOfMemory<UserError>(fmt::format(
       "{}: /protocol/dispatch/{}: with up to {} chunks in a round, the run would need about {} of memory, and "

@@ -82,7 +82,9 @@ class ServiceLoads {
   [[nodiscard]] double pace_s(MinerIndex miner, Limits limits) const {
     if (limits == Limits::computing) return core_s(miner) / cores(miner);
     const double trip_s = protocol::mean_round_trip_s(population_, workload_, miner);
-    const double of_core_s = std::max(core_s(miner), (core_s(miner) + trip_s) / (1 + service_.prefetch));
+    const protocol::DispatchConfig& rules = *config_.protocol.dispatch;
+    const double fetch_s = protocol::has_growing_windows(rules) ? 0 : (core_s(miner) + trip_s) / (1 + rules.prefetch);
+    const double of_core_s = std::max(core_s(miner), fetch_s);
     const double link_s = protocol::mean_link_time_s(population_, workload_, miner);
     return limits == Limits::links ? link_s : std::max(link_s, of_core_s / cores(miner));
   }

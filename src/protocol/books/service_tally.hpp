@@ -83,7 +83,6 @@ struct ServiceTally {
   BacklogCurve backlog;          ///< of the window with the largest one
   Round backlog_round = 0;       ///< that window
   std::vector<Routing> routing;  ///< [miners] over all windows
-  std::uint32_t prefetch = 0;    ///< as the run has used it
 
   /// \param miners has the miner at each place.
   void add(Round round, const ServiceWindow& window, std::span<const MinerIndex> miners);

@@ -95,7 +95,7 @@ void Dispatcher::release_suspect(std::uint32_t place) {
   detector_.clear_suspicion(place);
   for (WorkerIndex core = place; core != kNoWorker; core = workers_[core].next_of_miner) {
     update_usable(core);
-    workers_.mark_idle(core);
+    mark_idle(core);
   }
 }
 
@@ -173,13 +173,13 @@ bool Dispatcher::cancel_and_halve(std::uint32_t slot) {
   const std::optional<VirtualTime> really_done = post_->cancel(*this, slot);
   in_flight_.note_end(slot, really_done);
   if (!in_flight_.size_mattered(slot, now_)) return false;  // A smaller chunk would have failed too.
-  return sizer_.halve(workers_.owner_of(slot), leases_[slot].shards.count);
+  return sizer_.halve(in_flight_.owner_of(slot), leases_[slot].shards.count);
 }
 
 WorkQueue::Retry Dispatcher::judge_failure(std::uint32_t slot, WorkQueue::Retry proposed) {
   using enum WorkQueue::Retry;
   const ProtocolConfig& protocol = parts_.setup.protocol;
-  const WorkerIndex index = workers_.owner_of(slot);
+  const WorkerIndex index = in_flight_.owner_of(slot);
   if (protocol.dispatch->plain_retries || protocol.reassign == 0) return used;
   if (proposed == spared) return spared;
   // Count no failure against a worker that is only late. Each of its failures takes a whole deadline, and after a few
@@ -195,7 +195,7 @@ WorkQueue::Retry Dispatcher::judge_failure(std::uint32_t slot, WorkQueue::Retry 
 }
 
 void Dispatcher::lose_chunks(std::span<const std::uint32_t> slots, WorkQueue::Retry retry) {
-  const WorkerIndex index = workers_.owner_of(slots.front());
+  const WorkerIndex index = in_flight_.owner_of(slots.front());
   const bool has_plain_retries = parts_.setup.protocol.dispatch->plain_retries;
   retry = judge_failure(slots.front(), retry);
   for (const std::uint32_t slot : slots) {
@@ -205,7 +205,7 @@ void Dispatcher::lose_chunks(std::span<const std::uint32_t> slots, WorkQueue::Re
     const bool is_spare = !queue_->is_open(leases_[slot]);  // Another copy has delivered its shards.
     const WorkOutcome outcome = is_spare ? WorkOutcome::not_needed : WorkOutcome::late;
     in_flight_.stop_waiting(slot, {.default_outcome = outcome, .is_spare = is_spare}, now_);
-    workers_.close_chunk(index);
+    close_chunk(slot);
     queue_->give_up(leases_[slot], workers_[index].place, retry);
     // The further chunks use no retry, because they have only waited behind the oldest.
     if (!has_plain_retries) retry = WorkQueue::Retry::spared;
@@ -294,7 +294,7 @@ void Dispatcher::send_probe(WorkerIndex index) {
       timeout = swallowed * interval;
     }
   }
-  Errand errand = in_flight_.probe(workers_.first_slot(index), {worker.miner, worker.place}, timeout, now_);
+  Errand errand = in_flight_.probe(index, {worker.miner, worker.place}, timeout, now_);
   // Rank the probe behind all chunks, whose ranks are below twice the number of miners.
   errand.rank = worker.place + 2 * workers_.miners().size();
   post_->send(*this, {&errand, 1});
@@ -302,7 +302,7 @@ void Dispatcher::send_probe(WorkerIndex index) {
 
 void Dispatcher::cancel_probe(WorkerIndex index) {
   if (!detector_.is_probed(index)) return;
-  (void)post_->cancel(*this, workers_.first_slot(index));
+  (void)post_->cancel(*this, /*slot=*/index);
   detector_.end_probe(index);
 }
 

@@ -57,15 +57,15 @@ void Dispatcher::push_requests(std::uint32_t place) {
   const WorkQueue::Requester miner{place, WorkQueue::Reach::allocated};
   while (queue_->has_work_for(miner)) {
     const WorkerIndex index = first_free_core(place);
-    if (index == kNoWorker || workers_[index].open == workers_.depth()) return;
+    if (index == kNoWorker || !has_room(index)) return;
     offer_work(index, miner);
-    workers_.mark_idle(index);  // It may have a further free slot.
+    mark_idle(index);  // It may have room for a further request.
   }
 }
 
 // All cores of a miner have the same latency, so the times need not include it.
 void Dispatcher::count_pushed_work(std::uint32_t slot) {
-  const WorkerIndex index = workers_.owner_of(slot);
+  const WorkerIndex index = in_flight_.owner_of(slot);
   if (!workers_.has_several_workers(workers_[index].place)) return;
   free_at_[index] = later(free_from(index), duration_from_seconds(in_flight_.compute_s(slot)));
 }

@@ -1,40 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/dispatch/push_window.hpp"
 
-#include "stakemine/core/error.hpp"
-
 #include "protocol/dispatch/chunk_queues.hpp"
 #include "protocol/dispatch/shard_lengths.hpp"
+#include "protocol/run_parts.hpp"
 
 #include <algorithm>
-#include <cmath>
-#include <vector>
-
-#include <fmt/core.h>
 
 namespace stakemine::protocol {
 namespace {
 
-constexpr std::uint32_t kMinPushedAhead = 3;
-constexpr double kMargin = 2;  // for a series of short requests, and for delays on shared links
+constexpr double kRoundTrips = 2;  // The second one is for delays on shared links.
 
-double workers_of_miner(const ProtocolConfig& protocol, const Population& population, const Workload& workload,
-                        MinerIndex miner) {
-  const double cores = population.groups[population.group[miner]].host.cores;
-  return static_cast<double>(workers_of(*protocol.dispatch, cores, workload.shards()));
+double wanted_work_s(const ProtocolConfig& protocol, const Population& population, const Workload& workload,
+                     MinerIndex miner) {
+  const double messages_s = 2 * protocol.message_time_s.value_or(0);
+  return kRoundTrips * (mean_round_trip_s(population, workload, miner) + messages_s);
 }
 
-// Returns the number of requests that a core can finish while one travels.
-double finished_in_round_trip(const ProtocolConfig& protocol, const Population& population, const Workload& workload,
-                              MinerIndex miner) {
-  const double message_s = protocol.message_time_s.value_or(0);
-  const double trip_s = mean_round_trip_s(population, workload, miner) + 2 * message_s;
-  const double service_s = mean_service_s(population, workload, miner);
-  return trip_s / std::max({1e-9, service_s, mean_link_time_s(population, workload, miner), message_s});
-}
-
-// Returns the highest rate per second at which the first round's requests arrive, over intervals of this length.
-double peak_rate(const Workload& workload, double interval_s) {
+// Returns the most requests of the first round that arrive within an interval of this length.
+std::size_t most_arrivals_within(const Workload& workload, double interval_s) {
   const std::vector<VirtualTime> arrivals = workload.arrivals(1, {});
   std::size_t most = 0;
   std::size_t first = 0;
@@ -42,55 +27,10 @@ double peak_rate(const Workload& workload, double interval_s) {
     while (seconds(arrivals[last] - arrivals[first]) > interval_s) ++first;
     most = std::max(most, last - first + 1);
   }
-  return static_cast<double>(most) / interval_s;
-}
-
-// Refuses a window that would leave a core idle while further requests wait for it at the coordinator.
-void check_window(double window, const ProtocolConfig& protocol, const Population& population, const Workload& workload,
-                  std::span<const std::uint64_t> weights) {
-  const auto open_s = [&](MinerIndex miner) {
-    return mean_round_trip_s(population, workload, miner) + mean_service_s(population, workload, miner);
-  };
-  double longest_open_s = 1e-9;
-  double all_weights = 0;
-  for (MinerIndex miner = 0; miner < population.size(); ++miner) {
-    longest_open_s = std::max(longest_open_s, open_s(miner));
-    all_weights += static_cast<double>(weights[miner]);
-  }
-  const double rate = peak_rate(workload, longest_open_s);
-  MinerIndex neediest = 0;
-  double most_needed = 0;
-  for (MinerIndex miner = 0; miner < population.size(); ++miner) {
-    if (weights[miner] == 0) continue;
-    const double workers = workers_of_miner(protocol, population, workload, miner);
-    const double share_of_core = static_cast<double>(weights[miner]) / all_weights / workers;
-    const double open = std::min(kMargin * rate * open_s(miner), static_cast<double>(workload.shards()));
-    const double to_stay_busy = 1 + finished_in_round_trip(protocol, population, workload, miner);
-    const double needed = std::min(share_of_core * open, to_stay_busy);
-    if (needed <= most_needed) continue;
-    neediest = miner;
-    most_needed = needed;
-  }
-  if (most_needed <= window) return;
-  throw UserError(fmt::format(
-      R"(/protocol/dispatch: each core of miner {0} needs room for {1} open requests, but in a network of this size, )"
-      R"(a core has room for {2}; set "prefetch" to {1} and "steal" to false, which needs more memory)",
-      neediest, std::ceil(most_needed), window));
+  return most;
 }
 
 }  // namespace
-
-std::uint32_t largest_window(double workers, std::uint64_t requests) {
-  constexpr double kLargest = 4000;  // Each request costs time in proportion to the open ones of its core.
-  constexpr double kSlotsOfSmallNetwork = 50'000;
-  constexpr double kSlotsOfLargeNetwork = 1e6;
-  constexpr double kLargestInLargeNetwork = 251;
-  const double small_slots = std::min(kSlotsOfSmallNetwork, static_cast<double>(requests));
-  const double in_small_network = std::min(small_slots / workers, kLargest);
-  const double in_large_network =
-      std::clamp<double>(kSlotsOfLargeNetwork / workers, 1 + kMinPushedAhead, kLargestInLargeNetwork);
-  return static_cast<std::uint32_t>(std::max(in_small_network, in_large_network));
-}
 
 double mean_service_s(const Population& population, const Workload& workload, MinerIndex miner) {
   const double flops = flops_at_mean_length(workload, miner, {.first = 0, .count = 1});
@@ -111,21 +51,38 @@ double mean_link_time_s(const Population& population, const Workload& workload, 
                   population.transmission_s(miner, {.from_node = result_bytes}));
 }
 
-std::uint32_t used_prefetch(const ProtocolConfig& protocol, const Population& population, const Workload& workload,
-                            std::span<const std::uint64_t> weights) {
-  const DispatchConfig& rules = *protocol.dispatch;
-  if (!workload.has_arrivals() || rules.steal || rules.prefetch > 0) return rules.prefetch;
-  double most_finished = 0;
-  double workers = 0;
+// The windows fill up only if the requests arrive faster than they are done. Otherwise the traffic limits them.
+double further_pushed_requests(const ProtocolConfig& protocol, const Population& population, const Workload& workload) {
+  double in_full_windows = 0;
+  double longest_s = 0;
   for (MinerIndex miner = 0; miner < population.size(); ++miner) {
-    most_finished = std::max(most_finished, finished_in_round_trip(protocol, population, workload, miner));
-    workers += workers_of_miner(protocol, population, workload, miner);
+    const double cores = population.groups[population.group[miner]].host.cores;
+    const auto workers = static_cast<double>(workers_of(*protocol.dispatch, cores, workload.shards()));
+    const double wanted_s = wanted_work_s(protocol, population, workload, miner);
+    const double busy_s =
+        std::max({1e-9, mean_service_s(population, workload, miner), mean_link_time_s(population, workload, miner),
+                  protocol.message_time_s.value_or(0)});
+    in_full_windows += workers * wanted_s / busy_s;
+    longest_s = std::max(longest_s, wanted_s);
   }
-  const double wanted = std::ceil(kMargin * most_finished) + kMinPushedAhead;
-  const std::uint32_t window = largest_window(workers, workload.shards());
-  if (wanted < window) return static_cast<std::uint32_t>(wanted);
-  check_window(window, protocol, population, workload, weights);
-  return window - 1;
+  constexpr double kNegligible = 10'000;  // It is not worth drawing the arrivals.
+  if (in_full_windows < kNegligible) return in_full_windows;
+  return std::min(in_full_windows, static_cast<double>(most_arrivals_within(workload, longest_s)));
+}
+
+PushWindows::PushWindows(const RunParts& parts, const WorkerPool& workers)
+    : workers_(workers), message_s_(parts.setup.protocol.message_time_s.value_or(0)), open_work_s_(workers.size()) {
+  wanted_work_s_.reserve(workers.miners().size());
+  for (const MinerIndex miner : workers.miners())
+    wanted_work_s_.push_back(wanted_work_s(parts.setup.protocol, parts.population, parts.workload, miner));
+}
+
+void PushWindows::add(WorkerIndex index, std::uint32_t slot, double busy_s) {
+  if (slot >= work_s_.size()) work_s_.resize(slot + std::size_t{1});
+  // A very long request would leave a rounding error in the sum.
+  const double enough_s = 2 * wanted_work_s_[workers_[index].place];
+  work_s_[slot] = std::min(std::max(busy_s, message_s_), enough_s);
+  open_work_s_[index] += work_s_[slot];
 }
 
 }  // namespace stakemine::protocol

@@ -16,7 +16,6 @@ DispatchChunks::DispatchChunks(RunParts& parts) : parts_(parts) {
   if (!parts.workload.has_arrivals()) return;
   service_.emplace();
   service_->routing.resize(parts.population.size());
-  service_->prefetch = parts.setup.protocol.dispatch->prefetch;
 }
 
 std::vector<MinerIndex> DispatchChunks::draw_order(std::span<const ShardRange> allocated, Round round,

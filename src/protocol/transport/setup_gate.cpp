@@ -20,8 +20,7 @@ bool is_key_of_setup_check(std::uint64_t key) {
 
 Conversation& SetupGate::around(Conversation& inner) {
   inner_ = &inner;
-  places_.assign(inner.slots(), Place::nowhere);
-  held_miners_.resize(inner.slots());
+  inner_slots_.clear();
   open_.clear();
   errands_ = 0;
   setups_.clear_holds();
@@ -37,8 +36,9 @@ void SetupGate::begin(Post& post, VirtualTime now) {
 
 void SetupGate::send(Conversation& /*conversation*/, std::span<const Errand> errands) {
   for (const Errand& errand : errands) {
+    if (errand.slot >= inner_slots_.size()) inner_slots_.resize(errand.slot + std::size_t{1});
     if (!lacks_setup(miner_of(errand.target)) || errand.kind == MessageKind::probe) {
-      enqueue(errand);
+      let_pass(errand);
     } else {
       hold(errand);
     }
@@ -46,8 +46,13 @@ void SetupGate::send(Conversation& /*conversation*/, std::span<const Errand> err
   post_outgoing();
 }
 
+void SetupGate::let_pass(Errand errand) {
+  inner_slots_[errand.slot].place = Place::posted;
+  errand.slot = outer_slot(errand.slot);
+  enqueue(errand);
+}
+
 void SetupGate::enqueue(Errand errand) {
-  if (!is_setup(errand)) places_[errand.slot] = Place::posted;
   errand.id = errands_;
   ++errands_;
   outgoing_.push_back(errand);
@@ -61,8 +66,7 @@ void SetupGate::post_outgoing() {
 void SetupGate::hold(const Errand& errand) {
   const MinerIndex miner = miner_of(errand.target);
   open_setup(miner, errand.rank).held.push_back(errand);
-  places_[errand.slot] = Place::held;
-  held_miners_[errand.slot] = miner;
+  inner_slots_[errand.slot] = {.place = Place::held, .held_miner = miner};
   inner_->on_held(errand, now_);
 }
 
@@ -86,7 +90,7 @@ void SetupGate::begin_setup(OpenSetup& setup, MinerIndex miner, std::uint64_t ra
   setup.has_arrived = false;
   setup.ends = kNever;
   enqueue({.target = actor_of(miner),
-           .slot = slot_of(miner),
+           .slot = miner,
            .tag = setup.download.tag,
            .bytes = setup.download.bytes,
            .rank = rank,
@@ -96,7 +100,7 @@ void SetupGate::begin_setup(OpenSetup& setup, MinerIndex miner, std::uint64_t ra
 }
 
 std::optional<Duration> SetupGate::serve(const Errand& errand, VirtualTime arrival) {
-  if (!is_setup(errand)) return inner_->serve(errand, arrival);
+  if (!is_setup(errand)) return inner_->serve(to_inner(errand), arrival);
   OpenSetup& setup = open_.at(miner_of(errand.target));
   const VirtualTime ready = setups_.arrive(setup.download, arrival);
   setup.has_arrived = true;
@@ -124,7 +128,7 @@ void SetupGate::on_response(const Errand& errand, Post& /*post*/, VirtualTime no
   if (is_setup(errand)) {
     release(miner_of(errand.target));
   } else {
-    inner_->on_response(errand, *this, now);
+    inner_->on_response(to_inner(errand), *this, now);
   }
 }
 
@@ -133,7 +137,7 @@ void SetupGate::release(MinerIndex miner) {
   setups_.add_hold(miner, {.from = setup.download.began, .until = now_});
   for (const Errand& errand : setup.held) {
     inner_->on_released(errand, now_);
-    enqueue(errand);
+    let_pass(errand);
   }
   post_outgoing();
   has_ready_miner_ = true;
@@ -147,7 +151,7 @@ void SetupGate::report_end(const OpenSetup& setup, bool is_ready) {
 
 void SetupGate::on_overdue(const Errand& errand, Post& /*post*/, VirtualTime now) {
   now_ = now;
-  inner_->on_overdue(errand, *this, now);  // A set-up has no timeout of its own.
+  inner_->on_overdue(to_inner(errand), *this, now);  // A set-up has no timeout of its own.
 }
 
 void SetupGate::on_reminder(std::uint64_t key, Post& /*post*/, VirtualTime now) {
@@ -189,7 +193,7 @@ void SetupGate::give_up(MinerIndex miner) {
   for (const Errand& errand : setup.held) {
     if (inner_->is_complete()) return;
     if (!holds(errand.slot)) continue;  // It was cancelled together with an earlier one.
-    places_[errand.slot] = Place::nowhere;
+    inner_slots_[errand.slot].place = Place::nowhere;
     inner_->on_overdue(errand, *this, now_);
   }
   report_end(setup, /*is_ready=*/false);
@@ -197,23 +201,23 @@ void SetupGate::give_up(MinerIndex miner) {
 
 void SetupGate::abandon(const OpenSetup& setup, MinerSetups::Hold::End end) {
   const MinerIndex miner = setup.download.miner;
-  (void)post_->cancel(*this, slot_of(miner));
+  (void)post_->cancel(*this, /*slot=*/miner);
   const VirtualTime until = end == MinerSetups::Hold::End::cut_off ? now_ : setup.ends;
   setups_.add_hold(miner, {.from = setup.download.began, .until = until, .end = end});
 }
 
 std::optional<VirtualTime> SetupGate::cancel(Conversation& /*conversation*/, std::uint32_t slot) {
-  if (places_[slot] == Place::posted) return post_->cancel(*this, slot);
-  places_[slot] = Place::nowhere;
-  const auto entry = open_.find(held_miners_[slot]);
+  if (place_of(slot) == Place::posted) return post_->cancel(*this, outer_slot(slot));
+  inner_slots_[slot].place = Place::nowhere;
+  const auto entry = open_.find(inner_slots_[slot].held_miner);
   if (entry != open_.end())
     std::erase_if(entry->second.held, [slot](const Errand& errand) { return errand.slot == slot; });
   return std::nullopt;
 }
 
 std::optional<VirtualTime> SetupGate::really_done(const Conversation& /*conversation*/, std::uint32_t slot) const {
-  if (places_[slot] != Place::posted) return std::nullopt;
-  return post_->really_done(*this, slot);
+  if (place_of(slot) != Place::posted) return std::nullopt;
+  return post_->really_done(*this, outer_slot(slot));
 }
 
 // The inner conversation judges its errands when it ends, so the holds come first.

@@ -28,7 +28,7 @@ class SetupGate final : public Conversation, private Post {
   /// \param setups must outlive this.
   SetupGate(MinerSetups& setups, std::optional<Duration> deadline) : setups_(setups), deadline_(deadline) {}
 
-  /// Prepares to carry this conversation, which must state its slots().
+  /// Prepares to carry this conversation.
   [[nodiscard]] Conversation& around(Conversation& inner);
   /// Call it when that has ended. \param message_ends as in Traffic.
   void keep_downloads(std::span<const VirtualTime> message_ends);
@@ -42,23 +42,29 @@ class SetupGate final : public Conversation, private Post {
   [[nodiscard]] std::optional<Duration> serve(const Errand& errand, VirtualTime arrival) override;
   void on_stopped(const Errand& errand, std::uint64_t bytes, VirtualTime arrival) override;
   [[nodiscard]] std::uint64_t response_bytes(const Errand& errand) const override {
-    return is_setup(errand) ? 0 : inner_->response_bytes(errand);
+    return is_setup(errand) ? 0 : inner_->response_bytes(to_inner(errand));
   }
   [[nodiscard]] std::uint64_t tie_seed() const override { return inner_->tie_seed(); }
   [[nodiscard]] std::optional<network::TcpConnections> connection(const Errand& errand) const override {
-    return is_setup(errand) ? std::nullopt : inner_->connection(errand);
+    return is_setup(errand) ? std::nullopt : inner_->connection(to_inner(errand));
   }
   [[nodiscard]] bool keeps_order() const override { return inner_->keeps_order(); }
   [[nodiscard]] bool stops_transfers() const override { return true; }
-  [[nodiscard]] std::size_t slots() const override { return places_.size() + setups_.miners(); }
+  [[nodiscard]] std::size_t slots() const override { return setups_.miners() + inner_->slots(); }
   [[nodiscard]] Computation computation(const Errand& errand) override {
-    return is_setup(errand) ? nullptr : inner_->computation(errand);
+    return is_setup(errand) ? nullptr : inner_->computation(to_inner(errand));
   }
-  void take_values(const Errand& errand, std::vector<double>& values) override { inner_->take_values(errand, values); }
+  void take_values(const Errand& errand, std::vector<double>& values) override {
+    inner_->take_values(to_inner(errand), values);
+  }
 
  private:
   /// Says where the latest errand of an inner slot is.
   enum class Place : std::uint8_t { nowhere, held, posted };
+  struct InnerSlot {
+    Place place = Place::nowhere;
+    MinerIndex held_miner = 0;  // the target of a held errand
+  };
   struct OpenSetup {
     MinerSetups::Download download{};
     std::uint64_t errand = 0;  // its id
@@ -73,7 +79,7 @@ class SetupGate final : public Conversation, private Post {
   std::optional<VirtualTime> cancel(Conversation& conversation, std::uint32_t slot) override;
   [[nodiscard]] std::optional<VirtualTime> really_done(const Conversation& conversation,
                                                        std::uint32_t slot) const override;
-  [[nodiscard]] bool holds(std::uint32_t slot) const override { return places_[slot] == Place::held; }
+  [[nodiscard]] bool holds(std::uint32_t slot) const override { return place_of(slot) == Place::held; }
   [[nodiscard]] bool is_behind_with_setup(engine::ActorId node) const override {
     return has_ready_miner_ && lacks_setup(miner_of(node));
   }
@@ -81,11 +87,20 @@ class SetupGate final : public Conversation, private Post {
   void remind(const Reminder& reminder) override { post_->remind(reminder); }
   [[nodiscard]] engine::Context& context() override { return post_->context(); }
 
-  /// The slots of the set-ups follow those of the inner conversation.
-  [[nodiscard]] bool is_setup(const Errand& errand) const { return errand.slot >= places_.size(); }
-  [[nodiscard]] std::uint32_t slot_of(MinerIndex miner) const {
-    return static_cast<std::uint32_t>(places_.size()) + miner;
+  /// The slot of a set-up is the index of its miner. The slots of the inner conversation follow.
+  [[nodiscard]] bool is_setup(const Errand& errand) const { return errand.slot < setups_.miners(); }
+  [[nodiscard]] std::uint32_t outer_slot(std::uint32_t inner_slot) const {
+    return static_cast<std::uint32_t>(setups_.miners()) + inner_slot;
   }
+  [[nodiscard]] Errand to_inner(Errand errand) const {
+    errand.slot -= static_cast<std::uint32_t>(setups_.miners());
+    return errand;
+  }
+  [[nodiscard]] Place place_of(std::uint32_t inner_slot) const {
+    return inner_slot < inner_slots_.size() ? inner_slots_[inner_slot].place : Place::nowhere;
+  }
+  /// Passes an errand of the inner conversation on.
+  void let_pass(Errand errand);
   /// Gives the errand its id among all errands, and adds it to `outgoing_`.
   void enqueue(Errand errand);
   void post_outgoing();
@@ -113,8 +128,7 @@ class SetupGate final : public Conversation, private Post {
   Post* post_ = nullptr;
   VirtualTime now_{};
   bool has_ready_miner_ = false;
-  std::vector<Place> places_;            // [inner slots]
-  std::vector<MinerIndex> held_miners_;  // [inner slots] the target of a held errand
+  std::vector<InnerSlot> inner_slots_;
   std::map<MinerIndex, OpenSetup> open_;
   std::vector<Errand> outgoing_;
   std::uint64_t errands_ = 0;

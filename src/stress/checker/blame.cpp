@@ -95,15 +95,32 @@ bool may_be_missed(const CheckedRun& run, const OwnLateness& lateness, const His
   return row.outcome == Outcome::down || (row.outcome == Outcome::lost && own_link_can_fail(run.config.faults));
 }
 
-// With heartbeats, a miner that is silent for a whole round has missed its work, although it has got none.
-double silent_rounds(const CheckedRun& run, std::uint32_t miner) {
-  if (!run.has_heartbeats || !run.config.faults.any()) return 0;
-  if (run.outages.empty()) return static_cast<double>(run.rounds.size());
-  return static_cast<double>(std::ranges::count_if(run.rounds, [&](const CheckedRound& round) {
-    const Silence silence{run, {.round = round.number, .miner = miner}};
-    const bool is_silent = not_after(silence.first_s(round.began_s), round.virtual_time_s);
-    return is_silent && std::ranges::count(round.rows, miner, &HistoryRow::miner) == 0;
-  }));
+// Whether the miner has been silent for a whole deadline when the round can have handed out its first chunks.
+bool may_be_passed_over(const CheckedRun& run, const CheckedRound& round, std::uint32_t miner, double first_sent_s) {
+  if (run.outages.empty()) return true;
+  const Silence silence{run, {.round = round.number, .miner = miner}};
+  const auto lasts_a_deadline = [&](const Periods::Period& period) {
+    return not_after(period.from_s + run.deadline_s, std::min(period.until_s, first_sent_s));
+  };
+  return std::ranges::any_of(silence.within({round.began_s - run.deadline_s, first_sent_s}), lasts_a_deadline);
+}
+
+// With heartbeats, a miner that is passed over for its silence has missed its work, although it has got none.
+// Returns the number of such rounds for each miner.
+std::vector<double> silent_rounds(const CheckedRun& run) {
+  std::vector<double> rounds(run.population.size());
+  if (!run.has_heartbeats || !run.config.faults.any()) return rounds;
+  for (const CheckedRound& round : run.rounds) {
+    std::vector<bool> has_work(rounds.size());
+    double first_sent_s = round.virtual_time_s;
+    for (const HistoryRow& row : round.rows) {
+      has_work[row.miner] = true;
+      first_sent_s = std::min(first_sent_s, row.sent_s);
+    }
+    for (std::uint32_t miner = 0; miner < rounds.size(); ++miner)
+      if (!has_work[miner] && may_be_passed_over(run, round, miner, first_sent_s)) ++rounds[miner];
+  }
+  return rounds;
 }
 
 void check_slashing(const CheckedRun& run, const incentive::SlashingConfig& slashing, const LawCheck& law) {
@@ -118,9 +135,10 @@ void check_slashing(const CheckedRun& run, const incentive::SlashingConfig& slas
     const double penalty = is_missed ? slashing.downtime : slashing.wrong_result + slashing.invalid_result;
     kept[row.miner] *= kept_after(penalty);
   }
+  const std::vector<double> missed_rounds = silent_rounds(run);
   for (std::uint32_t miner = 0; miner < kept.size(); ++miner) {
     if (run.population.groups[run.population.group[miner]].whitewashes) continue;  // New identities cost stake.
-    kept[miner] *= std::pow(kept_after(slashing.downtime), silent_rounds(run, miner));
+    kept[miner] *= std::pow(kept_after(slashing.downtime), missed_rounds[miner]);
     const double stake = run.population.stake.tokens(miner);
     law.expect_between(run.tables.miners[miner].stake_at_end.value_or(stake), stake * (kept[miner] - 1e-9), kNoTime,
                        "a miner loses stake only for its own faults", {.miner = miner});

@@ -163,12 +163,27 @@ class Runs(ServiceCase):
         config = service({"gap": 2e-4}, 1e-4, [{"latency": 0.1}], requests=5000)
         self.assertAlmostEqual(self.response_times(config)["p99_s"], 0.2 + 1e-4, places=4)
 
-    def test_more_open_requests_than_a_core_has_room_for_are_refused(self):
-        config = service({"gap": 4e-5}, 2e-5, [{"latency": 0.1}], {"steal": False}, 12_000)
-        said = self.command("run", config, status=2)
-        needed = re.search(r'a core has room for 4000; set "prefetch" to (\d+)', said)[1]
-        times = self.response_times(config, "--set", f"/protocol/dispatch/prefetch={needed}")
-        self.assertAlmostEqual(times["p99_s"], 0.2 + 2e-5, places=4)
+    def test_a_core_has_room_for_as_many_requests_as_its_traffic_needs(self):
+        config = service({"gap": 4e-6}, 2e-6, [{"latency": 0.1}], {"steal": False}, 120_000)
+        self.assertAlmostEqual(self.response_times(config)["p99_s"], 0.2 + 2e-6, places=4)
+
+    def test_a_large_miner_keeps_up_among_many_small_ones(self):
+        miners = [{"stake": 2000, "latency": 0.05}, {"count": 20_000, "latency": 0.05}]
+        config = service({"rate": 4000}, 0.002, miners, None, 40_000)
+        self.assertLess(self.response_times(config)["p99_s"], 0.115)
+
+    def test_short_requests_lose_no_round_trip_behind_a_long_one(self):
+        (self.folder / "log.csv").write_text("arrival_s,length_s\n0,100\n" + "1,0.01\n" * 50)
+        lengths = {"type": "csv", "path": "log.csv", "column": "length_s"}
+        config = service({"column": "arrival_s"}, lengths, [{"latency": 0.5}], {"steal": False})
+        self.assertAlmostEqual(self.response_times(config)["p99_s"], 100 + 1, places=3)
+
+    def test_requests_on_their_way_count_for_the_memory_limit(self):
+        config = service({"gap": 1e-6}, 1e-7, [{"latency": 0.5}], {"steal": False}, 10**6)
+        config["runtime"] = {"memory_limit": "1 GB"}
+        self.assertIn("with up to 1000000 requests on their way at once", self.command("run", config, status=2))
+        config["task"]["arrivals"]["gap"] = 1
+        self.command("run", config, "--quiet")
 
     def test_the_wait_for_a_link_counts_as_waiting(self):
         config = service({"rate": 0.5}, 0, [{"bandwidth": "1 Mbit/s"}], requests=20_000)

@@ -143,6 +143,13 @@ class SetUp(ServiceCase):
         self.assertTrue(any(row["sent_s"] == row["ended_s"] for row in self.table("history.csv")))
         self.assertEqual(self.complaints(CHECKER), "")
 
+        def give_it_up_earlier(rows):
+            row = next(row for row in rows if row["sent_s"] == row["ended_s"])
+            row["sent_s"] = row["ended_s"] = float(row["ended_s"]) - 0.01
+
+        self.change_table("history.csv", give_it_up_earlier)
+        self.assertIn("a chunk is given up only at its deadline", self.complaints(CHECKER))
+
     def test_no_miner_is_slashed_for_a_download_that_the_hub_has_lost(self):
         faults = {"hub_outage": [{"from": 2, "until": 3}]}
         config = service({"gap": 1}, 0.1, [{"count": 1}], None, 40, faults=faults, network=LINKS)
