@@ -8,7 +8,7 @@
 namespace stakemine::game {
 
 RunForecast::RunForecast(const Study& study)
-    : game_(study.rules.game), coalitions_(static_cast<double>(study.options.size())) {
+    : game_(study.rules.game), coalitions_(static_cast<double>(study.options.size())), profitable_(coalitions_) {
   constexpr double kMinPairs = 16, kMaxPerCandidate = 20, kMaxMeanPairs = 400;
   for (const Option& option : study.options) {
     const auto candidates = static_cast<double>(grid_of(option.change, "").size());
@@ -18,7 +18,11 @@ RunForecast::RunForecast(const Study& study)
 }
 
 void RunForecast::learn(std::span<const Candidate> best) {
-  if (std::ranges::any_of(best, is_profitable)) is_exploitable_ = true;
+  const auto profitable = static_cast<double>(std::ranges::count_if(best, is_profitable));
+  if (profitable > 0) {
+    is_exploitable_ = true;
+    profitable_ = profitable;
+  }
   coalitions_ = static_cast<double>(std::ranges::count_if(
       best, [](const Candidate& candidate) { return changes_behavior(candidate) && !is_profitable(candidate); }));
 }
@@ -54,8 +58,11 @@ RunForecast::Range RunForecast::runs_of(Part part, Range first) const {
   Range repairs = if_exploitable(kRepairs);
   if (repairs.most == 0 || (game_.repairs && game_.repairs->empty())) return {};
   const double pairs = std::max(kMinPairsOfStep, static_cast<double>(game_.pairs));
-  repairs.most = std::max(
-      repairs.most, game_.repairs ? static_cast<double>(game_.repairs->size()) * kStepsOfRule * pairs : kMaxOfBuiltIn);
+  // If no rule stops all strategies, each gets its own search, and is tested again when the repairs are combined.
+  const double searches = profitable_ > 1 ? 1 + 2 * profitable_ : 1;
+  const double of_rules =
+      game_.repairs ? static_cast<double>(game_.repairs->size()) * kStepsOfRule * pairs : searches * kMaxOfBuiltIn;
+  repairs.most = std::max(repairs.most, of_rules);
   return repairs;
 }
 

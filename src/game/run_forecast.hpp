@@ -35,6 +35,7 @@ class RunForecast {
   Range first_;                         ///< exact once that part has ended
   std::optional<bool> is_exploitable_;  ///< absent while that is unknown
   double coalitions_ = 0;               ///< number of strategies whose coalitions may be searched
+  double profitable_ = 0;               ///< number of strategies that may need a repair
   Part part_ = Part::deviations;
   std::uint64_t part_began_ = 0;
 };

@@ -115,17 +115,17 @@ std::string in_gigabytes(double bytes) {
 }
 
 // The requests that are on their way follow from the latencies and the traffic.
-void check_pushed_requests(const Network& network, const protocol::Workload& workload, double other_bytes) {
+void check_requests(const Network& network, const protocol::Workload& workload, double other_bytes) {
   const protocol::ProtocolConfig rules = protocol_with_defaults(network.config);
-  if (!workload.has_arrivals() || !protocol::has_growing_windows(*rules.dispatch)) return;
-  const double requests = protocol::further_pushed_requests(rules, network.population, workload);
-  const double bytes = other_bytes + kOpenChunkBytes * requests;
+  double bytes = other_bytes;
+  if (protocol::has_growing_windows(*rules.dispatch))
+    bytes += kOpenChunkBytes * protocol::further_pushed_requests(rules, network.population, workload);
   const double limit = limit_or_usable_bytes(network.config.runtime.memory_limit_bytes);
   if (bytes <= limit) return;
   throw OutOfMemory<UserError>(fmt::format(
-      "{}: /task/arrivals: with up to {:.0f} requests on their way at once, the run would need about {} of memory, and "
-      "{} may be used; simulate a part of the miners with their part of the requests",
-      network.config.file, requests, in_gigabytes(bytes), in_gigabytes(limit)));
+      "{}: /task/arrivals: with its {} requests and those that are open at once, the run may need {} of memory, and {} "
+      "may be used; simulate a part of the miners with their part of the requests",
+      network.config.file, workload.shards(), in_gigabytes(bytes), in_gigabytes(limit)));
 }
 
 // The number of pieces follows from the stakes, so the config alone does not tell it.
@@ -209,11 +209,9 @@ void check_chunks(const Network& network, const protocol::Workload& workload) {
       protocol::most_chunks(protocol_with_defaults(config), workload.shards(), config.miner_count());
   const double bytes =
       chunk_bytes(config, workload.shards(), sizeof(double) * static_cast<double>(workload.update_size()), 1);
+  if (workload.has_arrivals()) check_requests(network, workload, bytes);
   const double limit = limit_or_usable_bytes(config.runtime.memory_limit_bytes);
-  if (bytes <= limit && most_open_chunks(config, workload.shards()) < 0x1p32) {
-    check_pushed_requests(network, workload, bytes);
-    return;
-  }
+  if (bytes <= limit && most_open_chunks(config, workload.shards()) < 0x1p32) return;
   const bool sizes_chunks = protocol::queue_of(config.protocol).sizes_chunks;
   throw OutOfMemory<UserError>(fmt::format(
       "{}: /protocol/dispatch/{}: with up to {} chunks in a round, the run would need about {} of memory, and "

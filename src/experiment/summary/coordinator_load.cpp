@@ -22,6 +22,7 @@ struct OwnMessages {
 OwnMessages messages_of_coordinator(const ExperimentConfig& config, const NetworkRun& run, const RunResult& result) {
   const Summary& summary = result.summary;
   const protocol::MetricTotal& participants = result.totals["participants"];
+  if (run.service) return {static_cast<double>(summary.messages), 0};  // Its requests arrive one by one.
   if (!summary.tree) return {static_cast<double>(summary.messages), participants.maximum};
   const double children =
       std::min(participants.maximum, static_cast<double>(summary.tree->by_level.back().aggregators));

@@ -126,6 +126,16 @@ class ServiceLoads {
     return factor_of_all_miners(Limits::all, [this](MinerIndex miner) { return working_share(miner); });
   }
 
+  // If many miners are away together, the others get far more than the mean demand. That passes, so it is no overload.
+  [[nodiscard]] double factor_of_miner(MinerIndex miner, double demand, Limits limits) const {
+    constexpr double kDeviations = 8;
+    const double per_request = pace_s(miner, limits) / window_s_;
+    const double answered = run_.shards_done[miner];
+    const bool has_stood_in = answered > demand + kDeviations * std::sqrt(answered);
+    const double standing_in = has_stood_in ? std::min(1.0, answered * per_request) : 0;
+    return std::max(demand * per_request, standing_in);
+  }
+
   [[nodiscard]] OfferedLoad of_busiest_miner(Limits limits) const {
     std::vector<double> working(population_.size());
     for (MinerIndex miner = 0; miner < working.size(); ++miner) working[miner] = working_share(miner);
@@ -135,7 +145,7 @@ class ServiceLoads {
     double least = INFINITY;
     for (MinerIndex miner = 0; miner < population_.size(); ++miner) {
       if (demand[miner] == 0) continue;
-      const double factor = demand[miner] * pace_s(miner, limits) / window_s_;
+      const double factor = factor_of_miner(miner, demand[miner], limits);
       ++routed_miners;
       least = std::min(least, factor);
       if (factor > 1) ++load.overloaded_miners;

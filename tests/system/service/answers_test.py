@@ -2,7 +2,6 @@
 """What runs and studies say about a service. Usage: answers_test.py PROGRAM RANDOM_ROUNDS"""
 
 import json
-import re
 import shutil
 import sys
 import unittest
@@ -122,7 +121,8 @@ class Runs(ServiceCase):
         miners = [{"name": "first"}, {"name": "late", "count": 9}]
         faults = {"churn": [{"groups": ["late"], "effect": "leave", "from": 0, "until": 100}]}
         config = service({"gap": 0.125}, 1, miners, {"steal": False}, 8000, faults=faults)
-        self.assert_near(self.load(config), 8 / (1 + 9 * 0.9), 0.01)
+        self.assertEqual(self.load(config), 1)  # The first miner works off its backlog for the whole run.
+        self.assertNotIn("overloaded", self.command("run", config))
 
     def test_a_miner_gets_the_requests_of_those_that_are_down(self):
         faults = {"churn": [{"groups": ["small"], "effect": "leave", "from": 250, "until": 750}]}
@@ -151,6 +151,16 @@ class Runs(ServiceCase):
         faults = {"churn": [{"groups": ["whale"], "effect": "leave", "from": 0, "until": 800}]}
         said = self.command("run", service({"gap": 0.4}, 1, WHALE, {"steal": False}, 2500, faults=faults))
         self.assertIn("miner 0 gets 1.50 times", said)
+
+    def test_a_miner_that_stands_in_for_all_others_shows_its_load(self):
+        faults = {"churn": [{"groups": ["away"], "effect": "leave", "from": 100, "until": 300}]}
+        miners = [{"name": "stays"}, {"name": "away", "count": 1000}]
+        config = service({"rate": 50}, 0.01, miners, {"steal": False}, 20_000, faults=faults)
+        self.assert_near(self.load(config), 0.5 / 2, 0.05)
+
+    def test_many_miners_are_no_burst_of_messages(self):
+        config = service({"rate": 1000}, 0.1, [{"count": 100_000}], None, 100_000)
+        self.assertNotIn("messages in a second", self.command("run", config))
 
     def test_the_set_up_after_an_outage_is_no_time_for_work(self):
         faults = {"churn": [{"groups": ["down"], "from": 100, "until": 200}]}
@@ -181,7 +191,7 @@ class Runs(ServiceCase):
     def test_requests_on_their_way_count_for_the_memory_limit(self):
         config = service({"gap": 1e-6}, 1e-7, [{"latency": 0.5}], {"steal": False}, 10**6)
         config["runtime"] = {"memory_limit": "1 GB"}
-        self.assertIn("with up to 1000000 requests on their way at once", self.command("run", config, status=2))
+        self.assertIn("/task/arrivals: with its 1000000 requests", self.command("run", config, status=2))
         config["task"]["arrivals"]["gap"] = 1
         self.command("run", config, "--quiet")
 
