@@ -16,8 +16,7 @@ namespace {
 class ServiceLoads {
  public:
   ServiceLoads(const Network& network, const protocol::Workload& workload, const NetworkRun& run)
-      : network_(network),
-        config_(network.config),
+      : config_(network.config),
         population_(network.population),
         workload_(workload),
         run_(run),
@@ -126,26 +125,16 @@ class ServiceLoads {
     return factor_of_all_miners(Limits::all, [this](MinerIndex miner) { return working_share(miner); });
   }
 
-  // If many miners are away together, the others get far more than the mean demand. That passes, so it is no overload.
-  [[nodiscard]] double factor_of_miner(MinerIndex miner, double demand, Limits limits) const {
-    constexpr double kDeviations = 8;
-    const double per_request = pace_s(miner, limits) / window_s_;
-    const double answered = run_.shards_done[miner];
-    const bool has_stood_in = answered > demand + kDeviations * std::sqrt(answered);
-    const double standing_in = has_stood_in ? std::min(1.0, answered * per_request) : 0;
-    return std::max(demand * per_request, standing_in);
-  }
-
   [[nodiscard]] OfferedLoad of_busiest_miner(Limits limits) const {
     std::vector<double> working(population_.size());
     for (MinerIndex miner = 0; miner < working.size(); ++miner) working[miner] = working_share(miner);
-    const std::vector<double> demand = routed_demand(network_, run_, working, window_s_);
+    const std::vector<double> demand = routed_demand(population_, service_, working);
     OfferedLoad load{.part = "miner", .has_miner = true};
     std::uint64_t routed_miners = 0;
     double least = INFINITY;
     for (MinerIndex miner = 0; miner < population_.size(); ++miner) {
       if (demand[miner] == 0) continue;
-      const double factor = factor_of_miner(miner, demand[miner], limits);
+      const double factor = demand[miner] * pace_s(miner, limits) / window_s_;
       ++routed_miners;
       least = std::min(least, factor);
       if (factor > 1) ++load.overloaded_miners;
@@ -179,7 +168,6 @@ class ServiceLoads {
     return half / std::max(1.0, half - added);
   }
 
-  const Network& network_;
   const ExperimentConfig& config_;
   const protocol::Population& population_;
   const protocol::Workload& workload_;

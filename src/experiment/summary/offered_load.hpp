@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Compares the work that each part of a service gets with the work that it can do.
 ///
-/// A miner's load follows from its share of the weights, and not from the requests that it happened to draw. In a large
-/// network, chance alone would overload some miners for a short while. Causes without a formula, such as repeated
-/// work, show in a backlog that keeps growing.
+/// A load is a mean over the time in which the requests arrive. So a rush is an overload only if its backlog cannot be
+/// worked off in that time.
+///
+/// A miner's load follows from its share of the available weight, and not from the requests that it happened to draw.
+/// In a large network, chance alone would overload some miners for a short while. Causes without a formula, such as
+/// repeated work, show in a backlog that keeps growing.
 #pragma once
 
 #include "experiment/run/network_run.hpp"

@@ -9,18 +9,21 @@
 namespace stakemine::protocol {
 
 /// The figures of one miner. Those of several windows can be added up.
+///
+/// A miner is *in service* while the coordinator takes it to be available. If it then fails, the time since it was last
+/// heard does not count, because the requests of that time go to others.
 struct Routing {
-  double by_weight = 0;         ///< the requests that it would get if all miners were always available
-  std::uint64_t offered = 0;    ///< all requests that arrived while the coordinator took it to be available
-  std::uint64_t handovers = 0;  ///< how often it has failed after getting requests, which then went to others
+  double by_weight = 0;       ///< the requests that it would get if all miners were always available
+  double expected = 0;        ///< its shares of the available weight, added up over all draws while it was in service
+  std::uint64_t offered = 0;  ///< all requests that arrived while it was in service
 
   Routing& operator+=(const Routing& other) {
     by_weight += other.by_weight;
+    expected += other.expected;
     offered += other.offered;
-    handovers += other.handovers;
     return *this;
   }
-  void serialize(Archive& archive) { archive(by_weight, offered, handovers); }
+  void serialize(Archive& archive) { archive(by_weight, expected, offered); }
 };
 
 }  // namespace stakemine::protocol

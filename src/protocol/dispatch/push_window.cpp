@@ -12,6 +12,11 @@ namespace {
 
 constexpr double kRoundTrips = 2;  // The second one is for delays on shared links.
 
+Population::LinkBytes mean_link_bytes(const Workload& workload) {
+  return {.to_node = static_cast<double>(bytes_at_mean_length(workload, {.first = 0, .count = 1})),
+          .from_node = static_cast<double>(workload.update_message_bytes())};
+}
+
 double wanted_work_s(const ProtocolConfig& protocol, const Population& population, const Workload& workload,
                      MinerIndex miner) {
   const double messages_s = 2 * protocol.message_time_s.value_or(0);
@@ -38,17 +43,16 @@ double mean_service_s(const Population& population, const Workload& workload, Mi
 }
 
 double mean_round_trip_s(const Population& population, const Workload& workload, MinerIndex miner) {
-  const auto request_bytes = static_cast<double>(bytes_at_mean_length(workload, {.first = 0, .count = 1}));
-  const auto result_bytes = static_cast<double>(workload.update_message_bytes());
-  const double transfers_s = population.transmission_s(miner, {.to_node = request_bytes, .from_node = result_bytes});
-  return 2 * population.latency_s[miner] + transfers_s;
+  return 2 * population.latency_s[miner] + population.transmission_s(miner, mean_link_bytes(workload));
+}
+
+double link_time_s(const Population& population, MinerIndex miner, const Population::LinkBytes& bytes) {
+  return std::max(population.transmission_s(miner, {.to_node = bytes.to_node}),
+                  population.transmission_s(miner, {.from_node = bytes.from_node}));
 }
 
 double mean_link_time_s(const Population& population, const Workload& workload, MinerIndex miner) {
-  const auto request_bytes = static_cast<double>(bytes_at_mean_length(workload, {.first = 0, .count = 1}));
-  const auto result_bytes = static_cast<double>(workload.update_message_bytes());
-  return std::max(population.transmission_s(miner, {.to_node = request_bytes}),
-                  population.transmission_s(miner, {.from_node = result_bytes}));
+  return link_time_s(population, miner, mean_link_bytes(workload));
 }
 
 // The windows fill up only if the requests arrive faster than they are done. Otherwise the traffic limits them.

@@ -31,7 +31,9 @@ inline constexpr std::uint32_t kSmallestWindow = 5;
 [[nodiscard]] double mean_service_s(const Population& population, const Workload& workload, MinerIndex miner);
 /// Returns the time that it and its result travel, if the miner has its link to itself.
 [[nodiscard]] double mean_round_trip_s(const Population& population, const Workload& workload, MinerIndex miner);
-/// Returns the time for which they occupy the busier direction of that link.
+/// Returns the time for which a request and its result occupy the busier direction of the miner's link.
+[[nodiscard]] double link_time_s(const Population& population, MinerIndex miner, const Population::LinkBytes& bytes);
+/// Returns that time for a request of the mean length.
 [[nodiscard]] double mean_link_time_s(const Population& population, const Workload& workload, MinerIndex miner);
 
 /// Estimates how many requests the growing windows hold at once, beyond kSmallestWindow for each core.

@@ -32,58 +32,70 @@ class RequestRouter {
 
   /// These two return nothing if no miner is available. The second is for a request whose miner has failed.
   [[nodiscard]] std::optional<std::uint32_t> route() {
-    ++requests_;
+    ++now_.requests;
     return draw(first_draws_);
   }
   [[nodiscard]] std::optional<std::uint32_t> route_again() { return draw(further_draws_); }
 
+  /// Call this whenever the miner is heard.
   void include(std::uint32_t place) {
+    ServicePeriods& periods = periods_[place];
+    periods.heard = now_;
     if (available_[place] == weights_[place]) return;
     available_.set(place, weights_[place]);
-    periods_[place].since = requests_;
+    periods.began = now_;
   }
   void exclude(std::uint32_t place) {
     if (available_[place] == 0) return;
     available_.set(place, 0);
-    AvailablePeriods& periods = periods_[place];
-    periods.ended.offered += requests_ - periods.since;
-    if (std::exchange(periods.was_drawn, false)) ++periods.ended.handovers;
+    periods_[place].ended += latest_period(place, /*end=*/periods_[place].heard);
   }
 
   /// Returns the figures of each place so far. O(n).
   [[nodiscard]] std::vector<Routing> routing() const {
-    const std::uint64_t total = std::reduce(weights_.begin(), weights_.end());
-    const double per_weight = static_cast<double>(requests_) / static_cast<double>(std::max<std::uint64_t>(total, 1));
+    const std::uint64_t total = std::max<std::uint64_t>(1, std::reduce(weights_.begin(), weights_.end()));
+    const double per_weight = static_cast<double>(now_.requests) / static_cast<double>(total);
     std::vector<Routing> all;
     all.reserve(weights_.size());
     for (std::uint32_t place = 0; place < weights_.size(); ++place) {
       Routing& routing = all.emplace_back(periods_[place].ended);
       routing.by_weight = per_weight * static_cast<double>(weights_[place]);
-      if (available_[place] > 0) routing.offered += requests_ - periods_[place].since;
+      if (available_[place] > 0) routing += latest_period(place, /*end=*/now_);
     }
     return all;
   }
 
  private:
-  /// The periods in which one miner was available.
-  struct AvailablePeriods {
+  /// The traffic since the window began.
+  struct Progress {
+    std::uint64_t requests = 0;
+    double draws_per_weight = 0;  // that a miner could expect if it had always been available
+  };
+  /// The periods in which one miner was in service.
+  struct ServicePeriods {
     Routing ended{};
-    std::uint64_t since = 0;  // the number of requests before the latest one
-    bool was_drawn = false;   // in it
+    Progress began{};  // the latest one
+    Progress heard{};  // last
   };
 
+  [[nodiscard]] Routing latest_period(std::uint32_t place, const Progress& end) const {
+    const Progress& began = periods_[place].began;
+    return {.expected = static_cast<double>(weights_[place]) * (end.draws_per_weight - began.draws_per_weight),
+            .offered = end.requests - began.requests};
+  }
+
   [[nodiscard]] std::optional<std::uint32_t> draw(KeyedRandom& random) {
-    if (available_.total() == 0) return std::nullopt;
-    const auto place = static_cast<std::uint32_t>(available_.index_at(random.below(available_.total())));
-    periods_[place].was_drawn = true;
-    return place;
+    const std::uint64_t total = available_.total();
+    if (total == 0) return std::nullopt;
+    now_.draws_per_weight += 1 / static_cast<double>(total);
+    return static_cast<std::uint32_t>(available_.index_at(random.below(total)));
   }
 
   std::vector<std::uint64_t> weights_;
   WeightTree available_;
-  std::vector<AvailablePeriods> periods_;  // [places]
+  std::vector<ServicePeriods> periods_;  // [places]
   KeyedRandom first_draws_, further_draws_;
-  std::uint64_t requests_ = 0;
+  Progress now_;
 };
 
 }  // namespace stakemine::protocol

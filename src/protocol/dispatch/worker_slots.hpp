@@ -26,14 +26,26 @@ class SlotLists {
     if (slot >= links_.size()) links_.resize(slot + std::size_t{1});
     Ends& ends = ends_[worker];
     links_[slot] = {.previous = ends.last};
-    (ends.last == kNoChunkSlot ? ends.first : links_[ends.last].next) = slot;
+    if (ends.last == kNoChunkSlot) {
+      ends.first = slot;
+    } else {
+      links_[ends.last].next = slot;
+    }
     ends.last = slot;
   }
   void remove(std::uint32_t worker, std::uint32_t slot) {
     Ends& ends = ends_[worker];
     const auto [previous, next] = links_[slot];
-    (previous == kNoChunkSlot ? ends.first : links_[previous].next) = next;
-    (next == kNoChunkSlot ? ends.last : links_[next].previous) = previous;
+    if (previous == kNoChunkSlot) {
+      ends.first = next;
+    } else {
+      links_[previous].next = next;
+    }
+    if (next == kNoChunkSlot) {
+      ends.last = previous;
+    } else {
+      links_[next].previous = previous;
+    }
   }
 
  private:

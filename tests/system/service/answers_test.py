@@ -117,17 +117,32 @@ class Runs(ServiceCase):
         config["protocol"] |= {"deadline": 10, "reassign": 4}
         self.assert_near(self.load(config), 0.4 / (200 / 220 * 120 / 150), 0.03)
 
-    def test_a_backlog_before_miners_join_is_no_overload(self):
+    def test_a_miner_gets_all_requests_until_others_join(self):
         miners = [{"name": "first"}, {"name": "late", "count": 9}]
-        faults = {"churn": [{"groups": ["late"], "effect": "leave", "from": 0, "until": 100}]}
-        config = service({"gap": 0.125}, 1, miners, {"steal": False}, 8000, faults=faults)
-        self.assertEqual(self.load(config), 1)  # The first miner works off its backlog for the whole run.
-        self.assertNotIn("overloaded", self.command("run", config))
+        for alone_s in 10, 100, 300:
+            faults = {"churn": [{"groups": ["late"], "effect": "leave", "from": 0, "until": alone_s}]}
+            config = service({"gap": 0.125}, 1, miners, {"steal": False}, 8000, faults=faults)
+            self.assert_near(self.load(config), (8 * alone_s + 0.8 * (1000 - alone_s)) / 1000, 0.01)
+            self.assertEqual("overloaded" in self.command("run", config), alone_s > 10)
 
     def test_a_miner_gets_the_requests_of_those_that_are_down(self):
         faults = {"churn": [{"groups": ["small"], "effect": "leave", "from": 250, "until": 750}]}
         config = service({"gap": 1}, 1, WHALE, {"steal": False}, 1000, faults=faults)
-        self.assert_near(self.load(config), 6 / (6 + 4 * 0.5), 0.01)
+        self.assert_near(self.load(config), (0.6 + 1) / 2, 0.01)
+
+    def test_each_shift_of_miners_has_its_own_load(self):
+        miners = [{"name": "day", "count": 20}, {"name": "night", "count": 2}]
+        shifts = [{"groups": ["night"], "from": 0, "until": 500}, {"groups": ["day"], "from": 500, "until": 2000}]
+        faults = {"churn": [shift | {"effect": "leave"} for shift in shifts]}
+        config = service({"gap": 0.25}, 1, miners, {"steal": False}, 4000, faults=faults)
+        self.assert_near(self.load(config), 4 / 2, 0.01)
+
+    def test_a_short_life_in_a_passing_rush_is_no_overload(self):
+        churn = [{"type": "exponential", "up": 60, "down": 60, "effect": "leave"}]
+        faults = {"churn": churn, "hub_outage": [{"from": 60, "until": 90}]}
+        config = service({"rate": 100}, 1, [{"count": 1000}], {"steal": False}, 15_000, faults=faults)
+        config["protocol"] |= {"deadline": 10, "reassign": 4}
+        self.assertNotIn("overloaded", self.command("run", config))
 
     def test_a_miner_keeps_its_requests_during_outages_that_nobody_notices(self):
         short = [{"groups": ["whale"], "from": at, "until": at + 10} for at in range(20, 3000, 30)]
