@@ -14,6 +14,7 @@
 #include "experiment/summary/places.hpp"
 #include "experiment/summary/service.hpp"
 #include "experiment/summary/shared_links.hpp"
+#include "protocol/dispatch/push_window.hpp"
 #include "tasks/setup_of_task.hpp"
 
 #include <utility>
@@ -250,7 +251,11 @@ void Simulation::collect_faults() {
   if (config_.prices) run_.absent_s = faulty_.absent_s(end);
   if (run_.service) {
     const VirtualTime last_arrival{duration_from_seconds(run_.service->totals.arrivals_s)};
-    run_.working_shares = working_shares(faulty_, network_.population, tasks::setup_of(config_.task), last_arrival);
+    const auto held_work_s = [this](MinerIndex miner) {
+      return protocol::held_work_s(config_.protocol, network_.population, *parts_.workload, miner);
+    };
+    run_.working_shares =
+        working_shares(faulty_, network_.population, tasks::setup_of(config_.task), last_arrival, held_work_s);
   }
   faulty_.note_absences(end, parts_.tree != nullptr ? parts_.tree->shape().aggregators() : 0);
   run_.messages = faulty_.tally();

@@ -26,20 +26,25 @@ WorkingShare share_between_outages(network::Availability& outages, MinerIndex mi
   outages.forget_before(miner, {});
   const double paused_share = seconds(outages.time_down(miner, network::WhenDown::pause, {{}, end})) / seconds(end);
   const double ready_share = time_between_failures_s(outages, miner, setup_s, end) / seconds(end);
-  return {.share = ready_share * (1 - paused_share), .is_gone = outages.next_up(miner, end) == kNever};
+  WorkingShare working{.share = ready_share * (1 - paused_share)};
+  working.note_absence(end, outages.next_up(miner, end));
+  return working;
 }
 
 // Cuts are taken to be independent of outages.
-void leave_out_cuts(network::MessageFaults& messages, MinerIndex miner, VirtualTime end, WorkingShare& working) {
+void leave_out_cuts(network::MessageFaults& messages, MinerIndex miner, double held_work_s, VirtualTime end,
+                    WorkingShare& working) {
   const network::MessageHop hop = messages.hop_of(miner);
-  working.share *= 1 - seconds(messages.time_cut(hop, {{}, end})) / seconds(end);
-  if (messages.end_of_cuts(hop, end) == kNever) working.is_gone = true;
+  const Duration idle = messages.time_cut(hop, {{}, end}, /*bridged=*/duration_from_seconds(held_work_s));
+  working.share *= 1 - seconds(idle) / seconds(end);
+  working.note_absence(end, messages.end_of_cuts(hop, end));
 }
 
 }  // namespace
 
 std::vector<WorkingShare> working_shares(FaultyNetwork& faults, const protocol::Population& population,
-                                         const protocol::MinerSetup* setup, VirtualTime end) {
+                                         const protocol::MinerSetup* setup, VirtualTime end,
+                                         const std::function<double(MinerIndex)>& held_work_s) {
   network::Availability* const outages = faults.of_miners();
   network::MessageFaults* const messages = faults.of_messages();
   const bool has_cuts = messages != nullptr && messages->has_cuts();
@@ -49,7 +54,7 @@ std::vector<WorkingShare> working_shares(FaultyNetwork& faults, const protocol::
     double setup_s = 0;
     if (setup != nullptr) setup_s = population.transmission_s(miner, {.to_node = setup->size_bytes}) + setup->time_s;
     if (outages != nullptr) shares[miner] = share_between_outages(*outages, miner, setup_s, end);
-    if (has_cuts) leave_out_cuts(*messages, miner, end, shares[miner]);
+    if (has_cuts) leave_out_cuts(*messages, miner, held_work_s(miner), end, shares[miner]);
   }
   return shares;
 }

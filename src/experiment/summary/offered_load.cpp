@@ -22,7 +22,8 @@ class ServiceLoads {
         run_(run),
         service_(*run.service),
         requests_(static_cast<double>(service_.totals.requests)),
-        window_s_(time_of_arrivals_s()) {}
+        window_s_(time_of_arrivals_s()),
+        working_(working_shares_of_all()) {}
 
   [[nodiscard]] OfferedLoad highest() const {
     OfferedLoad load = of_miners_or_their_links();
@@ -113,22 +114,25 @@ class ServiceLoads {
     return {.part = "miners", .factor = factor_of_all_miners(limits, [](MinerIndex) { return 1.0; })};
   }
 
-  // Unless the traffic is a log, it would go on at its rate, without the miners that are gone.
-  [[nodiscard]] double working_share(MinerIndex miner) const {
-    if (run_.working_shares.empty()) return 1;
-    const WorkingShare& working = run_.working_shares[miner];
-    return working.is_gone && !replays_log(config_) ? 0 : working.share;
+  // A log that is played once does not go on, so it never meets only the miners that remain.
+  [[nodiscard]] std::vector<WorkingShare> working_shares_of_all() const {
+    std::vector<WorkingShare> shares = run_.working_shares;
+    shares.resize(population_.size());
+    const bool goes_on = !replays_log(config_) || run_.totals.rounds() > 1;
+    if (!goes_on)
+      for (WorkingShare& working : shares) working.is_gone = false;
+    return shares;
   }
 
   // The requests of a miner that is down go to the others, so only the sum counts.
   [[nodiscard]] double factor_with_outages() const {
-    return factor_of_all_miners(Limits::all, [this](MinerIndex miner) { return working_share(miner); });
+    const auto in_window = [this](MinerIndex miner) { return working_[miner].share; };
+    const auto afterwards = [this](MinerIndex miner) { return working_[miner].is_gone ? 0.0 : 1.0; };
+    return std::max(factor_of_all_miners(Limits::all, in_window), factor_of_all_miners(Limits::all, afterwards));
   }
 
   [[nodiscard]] OfferedLoad of_busiest_miner(Limits limits) const {
-    std::vector<double> working(population_.size());
-    for (MinerIndex miner = 0; miner < working.size(); ++miner) working[miner] = working_share(miner);
-    const std::vector<double> demand = routed_demand(population_, service_, working);
+    const std::vector<double> demand = routed_demand(population_, service_, working_);
     OfferedLoad load{.part = "miner", .has_miner = true};
     std::uint64_t routed_miners = 0;
     double least = INFINITY;
@@ -174,7 +178,8 @@ class ServiceLoads {
   const NetworkRun& run_;
   const protocol::ServiceTally& service_;
   double requests_;
-  double window_s_;  // of all rounds
+  double window_s_;                    // of all rounds
+  std::vector<WorkingShare> working_;  // [miners]
 };
 
 }  // namespace

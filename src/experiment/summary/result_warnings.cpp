@@ -242,7 +242,7 @@ std::string problem_of(const Summary& summary, const Judgement& judgement) {
       return lacks_test_rows(judgement) ? "the model is not clearly better than a guess"
                                         : "the model is no better than a guess";
     case Outcome::overloaded:
-      return "the service is overloaded" + cause + ", so its backlog grows for as long as this lasts";
+      return "the service is overloaded" + cause + ", so the backlog grows for as long as this lasts";
     case Outcome::learned:
     case Outcome::completed:
       break;

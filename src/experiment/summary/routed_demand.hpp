@@ -7,6 +7,7 @@
 
 #include "stakemine/protocol/population.hpp"
 
+#include "experiment/run/working_shares.hpp"
 #include "protocol/books/service_tally.hpp"
 
 #include <span>
@@ -15,8 +16,9 @@
 namespace stakemine::experiment {
 
 /// Returns for each miner how many requests would be the same load for it without outages.
-/// \param working [miners] the share of the time in which each can work, or 0 if it is gone for good.
+/// \param working [miners]
 [[nodiscard]] std::vector<double> routed_demand(const protocol::Population& population,
-                                                const protocol::ServiceTally& service, std::span<const double> working);
+                                                const protocol::ServiceTally& service,
+                                                std::span<const WorkingShare> working);
 
 }  // namespace stakemine::experiment

@@ -10,8 +10,8 @@ namespace stakemine::protocol {
 
 /// The figures of one miner. Those of several windows can be added up.
 ///
-/// A miner is *in service* while the coordinator takes it to be available. If it then fails, the time since it was last
-/// heard does not count, because the requests of that time go to others.
+/// A miner is *in service* from when the coordinator takes it to be available, until it is last heard before a failure
+/// or the window's end. A request that arrives later counts for the miner that takes it over, so none counts twice.
 struct Routing {
   double by_weight = 0;       ///< the requests that it would get if all miners were always available
   double expected = 0;        ///< its shares of the available weight, added up over all draws while it was in service

@@ -38,6 +38,16 @@ void Dispatcher::await_setup(WorkerIndex index) {
   detector_.watch_for_absence(index, /*from=*/now_, now_);
 }
 
+// A miner whose window is full of held requests is offered no work, so offer_work() would never find it unready.
+void Dispatcher::on_first_setup(VirtualTime now) {
+  now_ = now;
+  if (!pushes_requests()) return;
+  requests_->share_waiting_requests();  // New draws would give them all to the first miner.
+  for (WorkerIndex index = 0; index < workers_.size(); ++index)
+    if (workers_[index].open > 0 && detector_.is_responsive(index) && is_unready(index)) await_setup(index);
+  wake_idle_workers();
+}
+
 void Dispatcher::on_setup_ended(std::uint32_t key, bool is_ready, VirtualTime now) {
   now_ = now;
   const WorkerIndex index = key;

@@ -55,6 +55,14 @@ double mean_link_time_s(const Population& population, const Workload& workload, 
   return link_time_s(population, miner, mean_link_bytes(workload));
 }
 
+double held_work_s(const ProtocolConfig& protocol, const Population& population, const Workload& workload,
+                   MinerIndex miner) {
+  constexpr double kDoneOfFirst = 0.5;
+  const DispatchConfig& rules = *protocol.dispatch;
+  const double requests = has_growing_windows(rules) ? kSmallestWindow : 1 + rules.prefetch;
+  return (requests - kDoneOfFirst) * mean_service_s(population, workload, miner);
+}
+
 // The windows fill up only if the requests arrive faster than they are done. Otherwise the traffic limits them.
 double further_pushed_requests(const ProtocolConfig& protocol, const Population& population, const Workload& workload) {
   double in_full_windows = 0;

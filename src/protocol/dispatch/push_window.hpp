@@ -36,6 +36,10 @@ inline constexpr std::uint32_t kSmallestWindow = 5;
 /// Returns that time for a request of the mean length.
 [[nodiscard]] double mean_link_time_s(const Population& population, const Workload& workload, MinerIndex miner);
 
+/// Returns the mean work that is left in the window of a busy core. Without pushes, that is its prefetched requests.
+[[nodiscard]] double held_work_s(const ProtocolConfig& protocol, const Population& population, const Workload& workload,
+                                 MinerIndex miner);
+
 /// Estimates how many requests the growing windows hold at once, beyond kSmallestWindow for each core.
 [[nodiscard]] double further_pushed_requests(const ProtocolConfig& protocol, const Population& population,
                                              const Workload& workload);

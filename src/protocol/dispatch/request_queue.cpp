@@ -3,6 +3,7 @@
 
 #include "protocol/dispatch/queue_properties.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace stakemine::protocol {
@@ -34,12 +35,22 @@ void RequestQueue::line_up(std::uint32_t request, std::optional<std::uint32_t> p
   lines_.push(place.value_or(common_line_), request);
 }
 
+void RequestQueue::share_waiting_requests() {
+  std::vector<std::uint32_t> requests;
+  for (std::uint32_t line = 0; line <= common_line_; ++line)
+    while (!lines_.is_empty(line)) requests.push_back(lines_.pop(line));
+  std::ranges::sort(requests);
+  for (const std::uint32_t request : requests) lines_.push(common_line_, request);
+}
+
 std::optional<std::uint32_t> RequestQueue::line_for(const Requester& requester) {
   if (lines_.size() == 0) return std::nullopt;
   const bool has_own_requests = !lines_.is_empty(requester.place);
   if (requester.reach == Reach::allocated) {
     if (is_shared_ && allocation_left_[requester.place] > 0) return common_line_;
-    return has_own_requests ? std::optional{requester.place} : std::nullopt;
+    if (!has_own_requests) return std::nullopt;
+    const bool older_ones_wait = pushes() && !lines_.is_empty(common_line_);
+    return older_ones_wait ? common_line_ : requester.place;
   }
   if (!lines_.is_empty(common_line_)) return common_line_;
   if (pushes()) return std::nullopt;
@@ -76,7 +87,10 @@ WorkQueue::Lease RequestQueue::take(const Requester& requester, std::uint64_t mo
 void RequestQueue::on_unavailable(std::uint32_t place) {
   traffic_.router.exclude(place);
   if (steals_) return;  // Others take its requests anyway.
-  while (!lines_.is_empty(place)) line_up(lines_.pop(place), traffic_.router.route_again());
+  while (!lines_.is_empty(place)) {
+    const std::uint32_t request = lines_.pop(place);
+    line_up(request, traffic_.router.route_again(request, /*from=*/place));
+  }
 }
 
 void RequestQueue::on_alive(std::uint32_t place) {

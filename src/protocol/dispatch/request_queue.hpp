@@ -6,7 +6,8 @@
 ///     "by_stake"           Each request waits in the line of a miner that is drawn by weight. A worker whose own line
 ///                          is empty takes the oldest request of all.
 ///     without "steal"      The same, but nothing is stolen, and requests are *pushed* (push_window.hpp). Those of a
-///                          miner that fails get another draw. While no miner is available, they join the common line.
+///                          miner that fails get another draw. While no miner is available, they join the common line,
+///                          which comes before the miners' own lines.
 #pragma once
 
 #include "protocol/books/service_tally.hpp"
@@ -42,6 +43,9 @@ class RequestQueue final : public WorkQueue {
   void admit_next();
   /// Whether a miner's own line is offered only with Reach::allocated, so that the Dispatcher can choose the core.
   [[nodiscard]] bool pushes() const { return !steals_; }
+
+  /// Moves the requests of all lines to the common line, in the order of their arrival. Requires pushes().
+  void share_waiting_requests();
 
   /// Records the first result of the lease's request. \param alone_s is the time that it needs without waiting.
   void note_answer(const Lease& lease, VirtualTime now, double alone_s);

@@ -30,12 +30,18 @@ class RequestRouter {
     for (std::uint32_t place = 0; place < weights_.size(); ++place) available_.set(place, weights_[place]);
   }
 
-  /// These two return nothing if no miner is available. The second is for a request whose miner has failed.
+  /// These two return nothing if no miner is available.
   [[nodiscard]] std::optional<std::uint32_t> route() {
     ++now_.requests;
+    count_draw();
     return draw(first_draws_);
   }
-  [[nodiscard]] std::optional<std::uint32_t> route_again() { return draw(further_draws_); }
+  /// This one is for a request whose miner has failed. Requests are numbered from 0, in the order of their arrival.
+  [[nodiscard]] std::optional<std::uint32_t> route_again(std::uint32_t request, std::uint32_t from) {
+    const bool was_counted = request < periods_[from].heard.requests;
+    if (!was_counted) count_draw();
+    return draw(further_draws_);
+  }
 
   /// Call this whenever the miner is heard.
   void include(std::uint32_t place) {
@@ -48,7 +54,7 @@ class RequestRouter {
   void exclude(std::uint32_t place) {
     if (available_[place] == 0) return;
     available_.set(place, 0);
-    periods_[place].ended += latest_period(place, /*end=*/periods_[place].heard);
+    periods_[place].ended += latest_period(place);
   }
 
   /// Returns the figures of each place so far. O(n).
@@ -60,7 +66,7 @@ class RequestRouter {
     for (std::uint32_t place = 0; place < weights_.size(); ++place) {
       Routing& routing = all.emplace_back(periods_[place].ended);
       routing.by_weight = per_weight * static_cast<double>(weights_[place]);
-      if (available_[place] > 0) routing += latest_period(place, /*end=*/now_);
+      if (available_[place] > 0) routing += latest_period(place);
     }
     return all;
   }
@@ -78,17 +84,20 @@ class RequestRouter {
     Progress heard{};  // last
   };
 
-  [[nodiscard]] Routing latest_period(std::uint32_t place, const Progress& end) const {
-    const Progress& began = periods_[place].began;
-    return {.expected = static_cast<double>(weights_[place]) * (end.draws_per_weight - began.draws_per_weight),
-            .offered = end.requests - began.requests};
+  [[nodiscard]] Routing latest_period(std::uint32_t place) const {
+    const ServicePeriods& periods = periods_[place];
+    const double draws_per_weight = periods.heard.draws_per_weight - periods.began.draws_per_weight;
+    return {.expected = draws_per_weight * static_cast<double>(weights_[place]),
+            .offered = periods.heard.requests - periods.began.requests};
+  }
+
+  void count_draw() {
+    if (available_.total() > 0) now_.draws_per_weight += 1 / static_cast<double>(available_.total());
   }
 
   [[nodiscard]] std::optional<std::uint32_t> draw(KeyedRandom& random) {
-    const std::uint64_t total = available_.total();
-    if (total == 0) return std::nullopt;
-    now_.draws_per_weight += 1 / static_cast<double>(total);
-    return static_cast<std::uint32_t>(available_.index_at(random.below(total)));
+    if (available_.total() == 0) return std::nullopt;
+    return static_cast<std::uint32_t>(available_.index_at(random.below(available_.total())));
   }
 
   std::vector<std::uint64_t> weights_;

@@ -140,7 +140,9 @@ void SetupGate::release(MinerIndex miner) {
     let_pass(errand);
   }
   post_outgoing();
+  const bool is_first = !has_ready_miner_;
   has_ready_miner_ = true;
+  if (is_first) inner_->on_first_setup(now_);
   report_end(setup, /*is_ready=*/true);
 }
 

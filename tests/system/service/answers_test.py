@@ -11,6 +11,7 @@ from service_case import ServiceCase, exponential, service
 CHECKER = sys.argv.pop(1)
 SHARED = {"queue": "shared"}
 WHALE = [{"name": "whale", "stake": 6}, {"name": "small", "count": 4}]
+HELD_REQUESTS = 4.5  # that a busy core has left, on average, when its link is cut
 HALVES = [{"name": "up", "count": 2}, {"name": "down", "count": 2}]
 
 
@@ -115,7 +116,7 @@ class Runs(ServiceCase):
         faults = {"churn": churn, "hub_outage": [{"from": 60, "until": 90}]}
         config = service({"rate": 400}, 1, [{"count": 1000}], {"steal": False}, 60_000, faults=faults)
         config["protocol"] |= {"deadline": 10, "reassign": 4}
-        self.assert_near(self.load(config), 0.4 / (200 / 220 * 120 / 150), 0.03)
+        self.assert_near(self.load(config), 0.4 / (200 / 220 * (120 + HELD_REQUESTS) / 150), 0.03)
 
     def test_a_miner_gets_all_requests_until_others_join(self):
         miners = [{"name": "first"}, {"name": "late", "count": 9}]
@@ -144,18 +145,59 @@ class Runs(ServiceCase):
         config["protocol"] |= {"deadline": 10, "reassign": 4}
         self.assertNotIn("overloaded", self.command("run", config))
 
+    def test_a_new_fleet_takes_over_the_load_of_the_old_one(self):
+        miners = [{"name": "old", "count": 10}, {"name": "new", "count": 10}]
+        change = [{"groups": ["new"], "from": 0, "until": 500}, {"groups": ["old"], "from": 500}]
+        faults = {"churn": [outage | {"effect": "leave"} for outage in change]}
+        for dispatch in SHARED, {"steal": False}:
+            self.assert_near(self.load(service({"gap": 1 / 7}, 1, miners, dispatch, 7000, faults=faults)), 0.7, 0.01)
+
+    def test_an_overloaded_miner_counts_although_it_leaves_for_good(self):
+        faults = {"churn": [{"groups": ["whale"], "effect": "leave", "from": 950}]}
+        self.assert_near(self.load(service({"gap": 0.4}, 1, WHALE, {"steal": False}, 2500, faults=faults)), 1.5, 0.01)
+
+    def test_a_request_that_is_passed_on_counts_once(self):
+        faults = {"churn": [{"type": "exponential", "up": 60, "down": 60, "effect": "leave"}]}
+        for rate in 8, 12:
+            config = service({"rate": rate}, 1, [{"count": 20}], {"steal": False}, 6000 * rate, faults=faults)
+            self.assert_near(self.load(config), rate / 10, 0.08)
+
+    def test_a_miner_works_on_during_short_cuts(self):
+        faults = {"hub_outage": [{"from": at, "until": at + 2} for at in range(2, 1000, 4)]}
+        config = service({"gap": 1 / 6}, 1, [{"count": 10}], {"steal": False}, 6000, faults=faults)
+        config["network"]["tcp"] = {}
+        config["protocol"] |= {"deadline": 60, "reassign": 2}
+        self.assert_near(self.load(config), 0.6, 0.01)
+
+    def test_a_brief_visit_of_a_large_miner_is_no_overload(self):
+        absences = [{"from": 0, "until": 1000}, {"from": 1010, "until": 90_000}]
+        faults = {"churn": [absence | {"groups": ["whale"], "effect": "leave"} for absence in absences]}
+        self.assert_near(self.load(service({"gap": 0.4}, 1, WHALE, None, 5000, faults=faults)), 2.5 / 4, 0.01)
+
+    def test_a_log_that_repeats_meets_the_miners_that_remain(self):
+        (self.folder / "log.csv").write_text("submit,duration_s\n" + "".join(f"{at * 0.4},1\n" for at in range(1000)))
+        lengths = {"type": "csv", "path": "log.csv", "column": "duration_s"}
+        faults = {"churn": [{"groups": ["down"], "effect": "leave", "from": 700}]}
+        self.assert_near(self.load(service({"column": "submit"}, lengths, HALVES, faults=faults, rounds=2)), 1.25, 0.01)
+
     def test_a_miner_keeps_its_requests_during_outages_that_nobody_notices(self):
         short = [{"groups": ["whale"], "from": at, "until": at + 10} for at in range(20, 3000, 30)]
-        for faults in {"churn": [outage | {"effect": "pause"} for outage in short]}, {"partitions": short}:
-            config = service({"gap": 0.75}, 1, WHALE, {"steal": False, "heartbeat": True}, 4000, faults=faults)
+        pauses = [outage | {"effect": "pause"} for outage in short]
+        for faults, idle_s in ({"churn": pauses}, 10), ({"partitions": short}, 10 - HELD_REQUESTS):
+            config = service({"gap": 2 / 3}, 1, WHALE, {"steal": False, "heartbeat": True}, 4500, faults=faults)
             config["protocol"] |= {"deadline": 60, "reassign": 2}
-            self.assertRegex(self.command("run", config), r"overloaded: miner 0 gets 1\.[12]\d times")
+            self.assert_near(self.load(config), 0.9 / (1 - idle_s / 30), 0.02)
+
+    def test_requests_that_have_waited_for_an_outage_to_end_come_first(self):
+        faults = {"churn": [{"effect": "leave", "from": 0, "until": 100}]}
+        config = service({"gap": 0.125}, 1, [{"count": 10}], {"steal": False}, 8000, faults=faults)
+        self.assertLess(self.response_times(config)["p99_s"], 110)
 
     def test_crashes_do_not_hide_the_overload_of_a_miner(self):
         faults = {"churn": [{"groups": ["whale"], "from": at, "until": at + 10} for at in range(60, 2000, 70)]}
         config = service({"gap": 0.5}, 1, WHALE, {"steal": False}, 4000, faults=faults)
         config["protocol"] |= {"deadline": 2, "reassign": 3}
-        self.assertIn("miner 0 gets 1.20 times the work that it can do, so its backlog grows", self.command("run", config))
+        self.assertIn("miner 0 gets 1.20 times the work that it can do, so the backlog grows", self.command("run", config))
 
     def test_pauses_overload_no_miner_of_a_large_network_by_chance(self):
         faults = {"churn": [{"type": "exponential", "up": 18, "down": 2, "effect": "pause"}]}

@@ -120,6 +120,19 @@ class SetUp(ServiceCase):
                     self.assertLess(max(float(row["ended_s"]) - float(row["sent_s"]) for row in rows), 1)
                     self.assertTrue(310 < min(float(row["sent_s"]) for row in rows if row["miner"] == "0") < 330)
 
+    def test_requests_stop_waiting_for_a_slow_miner_when_the_first_one_is_ready(self):
+        miners = [{"name": "fast"}, {"name": "slow", "bandwidth": "8 Mbit/s"}]
+        config = service({"gap": 1}, 0.1, miners, {"steal": False}, 900)
+        config["task"]["setup"] = {"size": "1 GB", "time": 60}
+        self.summary(config, "--history")
+        self.assertEqual(self.complaints(CHECKER), "")
+        self.assertEqual([row["miner"] for row in self.table("history.csv")].count("1"), 5)  # its first window
+
+    def test_the_first_miner_that_is_ready_does_not_get_all_requests_that_have_waited(self):
+        config = service({"gap": 0.2}, 1, [{"count": 10}], {"steal": False}, 5000)
+        config["task"]["setup"] = {"time": 100}
+        self.assertLess(self.summary(config)["response_time"]["p99_s"], 110)
+
     def test_a_service_ends_although_no_miner_can_finish_it_any_more(self):
         crashes = [{"from": at, "until": at + 1} for at in range(20, 400, 5)]
         config = service({"gap": 1}, 0.1, [{"count": 3}], None, 50, faults={"churn": crashes})
