@@ -189,9 +189,9 @@ class Runs(ServiceCase):
             self.assert_near(self.load(config), 0.9 / (1 - idle_s / 30), 0.02)
 
     def test_requests_that_have_waited_for_an_outage_to_end_come_first(self):
-        faults = {"churn": [{"effect": "leave", "from": 0, "until": 100}]}
-        config = service({"gap": 0.125}, 1, [{"count": 10}], {"steal": False}, 8000, faults=faults)
-        self.assertLess(self.response_times(config)["p99_s"], 110)
+        faults = {"churn": [{"effect": "leave", "from": 100, "until": 500}]}
+        config = service({"rate": 8}, 1, [{"count": 10}], {"steal": False}, 20_000, faults=faults)
+        self.assertLess(self.response_times(config)["p99_s"], 400)
 
     def test_crashes_do_not_hide_the_overload_of_a_miner(self):
         faults = {"churn": [{"groups": ["whale"], "from": at, "until": at + 10} for at in range(60, 2000, 70)]}
