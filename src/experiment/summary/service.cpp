@@ -55,10 +55,13 @@ std::string short_window_warning(const Network& network, const NetworkRun& run, 
   constexpr double kMinResponsesInWindow = 30;
   constexpr double kNotableWaiting = 0.05;
   if (report.load.is_overload() || report.waiting_share < kNotableWaiting) return {};
+  const bool is_log = replays_log(network.config);
   if (tasks::setup_of(network.config.task) != nullptr)
-    return "the first requests wait for the miners' set-up, so the response times depend on the number of requests; "
-           "for those of a running service, raise /task/shards";
-  if (replays_log(network.config)) return {};
+    return fmt::format(
+        "the first requests wait for the miners' set-up, so the response times depend on the number of requests; for "
+        "those of a running service, {}",
+        is_log ? "use a longer log" : "raise /task/shards");
+  if (is_log) return {};
   const double window_s = run.service->totals.arrivals_s / static_cast<double>(run.totals.rounds());
   if (window_s >= kMinResponsesInWindow * report.mean_s->value_or(0)) return {};
   return fmt::format(
@@ -100,7 +103,7 @@ std::string overload_words(const OfferedLoad& load) {
   const std::string factor = fmt::format("{:.{}f}", load.factor, decimals);
   if (load.part == "miners") return fmt::format("the miners get {} times the work that they can do", factor);
   if (load.part == "available_miners")
-    return fmt::format("the miners get {} times the work that they can do between their outages", factor);
+    return fmt::format("the miners that are available get {} times the work that they can do", factor);
   if (load.part == "hub_link") return fmt::format("the coordinator's link gets {} times what it can carry", factor);
   if (load.part == "coordinator")
     return fmt::format("the coordinator gets {} times the messages that it can handle", factor);

@@ -71,7 +71,7 @@ class Runs(ServiceCase):
             config = service({"column": "submit"}, lengths, HALVES, SHARED, faults=faults)
             config["protocol"]["deadline"] = 5
             self.assert_near(self.load(config), 3 / (2 + 2 * 0.2), 0.01)
-        self.assertIn("that they can do between their outages", self.command("run", config))
+        self.assertIn("the miners that are available get 1.25 times", self.command("run", config))
 
     def test_miners_that_are_gone_do_not_count_for_traffic_that_goes_on(self):
         for dispatch in SHARED, {"steal": False}:
@@ -288,6 +288,16 @@ class Runs(ServiceCase):
 
     def test_a_window_that_is_too_short_to_settle_gets_a_warning(self):
         self.assertIn("the queues have not settled", self.command("run", erlang_case(miners=9, requests=200)))
+
+    def test_warnings_advise_nothing_that_a_service_refuses(self):
+        (self.folder / "log.csv").write_text("submit,duration_s\n" + "".join(f"{at},1\n" for at in range(100)))
+        lengths = {"type": "csv", "path": "log.csv", "column": "duration_s"}
+        config = service({"column": "submit"}, lengths, [{"count": 2, "cores": 2, "bandwidth": "1 Mbit/s"}], SHARED)
+        config["task"]["setup"] = {"time": 20}
+        self.assertIn("for those of a running service, use a longer log", self.command("run", config))
+        said = self.command("run", config, "--set", "/task/result_size=100kB", "--set", "/protocol/deadline=2")
+        self.assertIn("requests or replies were still on their way at /protocol/deadline", said)
+        self.assertNotIn("per_core", said)
 
     def test_threads_do_not_change_the_result(self):
         digests = set()
