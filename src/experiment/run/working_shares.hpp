@@ -2,6 +2,8 @@
 /// Computes how much of a miner's time is left for work by its outages, the set-ups after them, and cuts of its link.
 #pragma once
 
+#include "stakemine/core/ids.hpp"
+#include "stakemine/core/time.hpp"
 #include "stakemine/protocol/miner_setup.hpp"
 #include "stakemine/protocol/population.hpp"
 
