@@ -100,10 +100,9 @@ std::string results_reference() {
       "- A study takes the mean of a figure over the seeds, unless its meaning says otherwise "
       "([how seeds combine](../experiments/sweeps-and-scaling.md#how-seeds-combine)).\n"
       "- Studies test a *steady* figure in [longer runs](../internals/searches.md#longer-runs). Lost work can improve "
-      "a "
-      "*flattered* one, so a goal on it implies [equal useful work](../tutorials/sizing.md#equal-useful-work), unless "
-      "it "
-      "also demands a *quality*.\n"
+      "a *flattered* one, so a goal on it implies "
+      "[equal useful work](../experiments/sweeps-and-scaling.md#equal-useful-work), unless it also demands a "
+      "*quality*.\n"
       "- A run has only the figures that apply to it. `metrics/NAME` combines the column NAME over all rounds.\n"
       "- Shares and scores lie between 0 and 1; pages show shares and ratios in percent. Money is counted in units of "
       "1e-9 token. A flag counts as 0 or 1.\n";
