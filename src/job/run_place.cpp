@@ -19,6 +19,7 @@
 #include "experiment/run/checkpoints.hpp"
 #include "experiment/summary/assumed_values.hpp"
 #include "input/json/json.hpp"
+#include "report/store/implied_defaults.hpp"
 #include "report/store/old_formats.hpp"
 #include "report/store/replacing.hpp"
 #include "report/store/unfinished_run.hpp"
@@ -76,8 +77,9 @@ bool is_run_of(const StoredRun& stored, const experiment::ExperimentConfig& conf
   const config::Value unbound = config::parse_json(experiment::text_without_bound_arguments(config), config.file);
   const std::vector<ConfigDifference> bound = config_differences({&unbound, &now});
   const bool has_old_defaults = experiment::had_old_defaults(stored.manifest.results_version);
-  return std::ranges::all_of(config_differences({&before, &now}), [&](const ConfigDifference& field) {
-    if (has_old_defaults && experiment::has_new_default(field.pointer) && !experiment::is_written(config, field.pointer))
+  return std::ranges::all_of(network_differences({&before, &now}), [&](const ConfigDifference& field) {
+    if (has_old_defaults && experiment::has_new_default(field.pointer) &&
+        !experiment::is_written(config, field.pointer))
       return true;
     const auto is_moved = [&](const config::NamedFile& input) { return is_moved_input(field, input); };
     return field.pointer == "/runtime/threads" || field.pointer == "/runtime/memory_limit" ||

@@ -341,10 +341,11 @@ std::string current_figure_name(std::string_view name) {
 }
 
 bool has_new_default(std::string_view pointer) {
-  constexpr std::array kKeys{"tcp",        "link",       "round_trip",  "start",           "notice_leave",
-                             "buffer",     "probe",      "per_core",    "whole_retries",   "coordinator_speed",
-                             "rated_work", "shard_size", "standardize", "reference_speed", "weighting",
-                             "rounding",   "table",      "checkers",    "asynchronous",    "format"};
+  constexpr std::array kKeys{"tcp",         "link",       "round_trip",  "start",           "notice_leave",
+                             "buffer",      "probe",      "per_core",    "whole_retries",   "coordinator_speed",
+                             "rated_work",  "shard_size", "standardize", "reference_speed", "weighting",
+                             "rounding",    "table",      "checkers",    "asynchronous",    "format",
+                             "timeout_step"};
   if (pointer == "/exchange/bandwidth" || pointer == "/exchange/latency" || pointer == "/exchange/wait") return true;
   if (pointer == "/task/data/public_statistics") return true;
   const std::vector<std::string> tokens = config::pointer_tokens(pointer);

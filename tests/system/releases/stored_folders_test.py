@@ -25,7 +25,7 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "support"))
 from few_cases import slow  # noqa: E402
 from needs import skip_without  # noqa: E402
 from releases import RELEASES, stored_folders  # noqa: E402
-from write_folders import CUTS, PLAIN, PLANS, STUDIES  # noqa: E402
+from write_folders import CUTS, PLANS, STUDIES  # noqa: E402
 
 PROGRAM = sys.argv.pop(1)
 CORRECTED = pathlib.Path(__file__).resolve().parent / "corrected"
@@ -446,11 +446,18 @@ class ReleaseWithAllStudies(ReleaseWithPlans):
 
 
 class ReleaseWithPlainRuns(ReleaseWithAllStudies):
+    """Each config plain-KIND.json leaves a default unwritten that 0.16.0 has changed. plain-KIND is its run."""
+
+    def plain_runs(self, *, without=()):
+        names = sorted(file.stem for file in pathlib.Path().glob("plain-*.json"))
+        self.assertEqual(len(names), 15)
+        return [name for name in names if name not in without]
+
     def times_of(self, folder):
         return [row["virtual_time_s"] for row in read_rows(f"{folder}/rounds.csv")]
 
     def test_plain_runs_keep_the_defaults_that_they_ran_with(self):
-        for name in (f"plain-{kind}" for kind in PLAIN):
+        for name in self.plain_runs():
             with self.subTest(name):
                 self.assert_opens(name)
                 status = 2 if name == "plain-buffer" else 0  # The median of one update is refused.
@@ -462,8 +469,20 @@ class ReleaseWithPlainRuns(ReleaseWithAllStudies):
                 has_corrected_figure = name == "plain-leave"  # The causes of its waits are divided differently.
                 self.assertTrue(self.has_other_math or (NOT_REPEATED in messages) == has_corrected_figure, messages)
 
+    def test_a_complete_plain_run_is_known_by_its_unchanged_config(self):
+        # Today, the first needs a reference speed, and the second reads other stakes from its table.
+        for name in self.plain_runs(without=["plain-time", "plain-table"]):
+            with self.subTest(name):
+                self.assertIn("already complete", stakemine("run", f"{name}.json", "--out", name, "--resume").stderr)
+
+    def test_a_plain_run_is_not_taken_for_that_of_another_config(self):
+        for change in ("/miners/0/stake=2", "/consensus/timeout_step=1s"):
+            with self.subTest(change):
+                command = ["run", "plain-leader.json", "--set", change, "--out", "plain-leader", "--resume"]
+                self.assertIn("exists already", stakemine(*command, status=2).stderr)
+
     def test_the_stored_base_of_a_sweep_gets_the_same_defaults(self):
-        for name in (f"plain-{kind}" for kind in PLAIN if kind != "buffer"):
+        for name in self.plain_runs(without=["plain-buffer"]):
             with self.subTest(name):
                 shutil.copy(f"{name}.json", "sweep/stored-base.json")
                 shutil.copy("owners.csv", "sweep")

@@ -84,58 +84,6 @@ CONFIGS = {
         },
     },
 }
-# Each of these runs leaves a default unwritten that 0.16.0 has changed. Releases from 0.15.0 on store them.
-JOB = {"seed": 3, "rounds": 2, "task": {"type": "synthetic", "shards": 24}, "miners": [{"count": 6}]}
-GONE = {"churn": [{"type": "window", "from": "1 s", "groups": ["gone"], "effect": "leave"}]}
-HELD = {"type": "learning", "data": DATA, "placement": "iid"}
-RATED = {"validators": [{"count": 2}], "incentives": {"reward": "consensus"}}
-PLAIN = {
-    "star": JOB,
-    "window": {
-        **JOB,
-        "task": {**JOB["task"], "result_size": "20 MB"},
-        "network": {"link": {"bandwidth": 1e10}, "tcp": {}},
-    },
-    "regions": {
-        **JOB,
-        "network": {
-            "type": "regions",
-            "latency": "1 ms",
-            "bandwidth": "1 Gbit/s",
-            "regions": [{"name": "a", "count": 6}],
-        },
-    },
-    "tree": {**JOB, "network": {"hub": {"bandwidth": "10 Mbit/s"}}, "exchange": {"type": "tree", "aggregators": 2}},
-    "audit": {**JOB, "protocol": {"verification": {"type": "audit", "probability": 0.5}}},
-    "leader": {**JOB, "validators": [{"count": 4}], "consensus": {"type": "quorum", "leader": {}}},
-    "churn": {**JOB, "faults": {"churn": [{"type": "exponential", "up": 10, "down": 10}]}, "protocol": {"deadline": 9}},
-    "leave": {
-        **JOB,
-        "miners": [{"count": 5}, {"name": "gone"}],
-        "faults": GONE,
-        "protocol": {"deadline": 9, "reassign": 1},
-    },
-    "cores": {**JOB, "miners": [{"count": 2, "cores": 4}], "protocol": {"dispatch": {"queue": "shared"}}},
-    "time": {**JOB, "task": {**JOB["task"], "shard_time": "30 s"}, "miners": [{"count": 6, "speed": "50 Gflop/s"}]},
-    "table": {**JOB, "miners": [{"table": {"path": "owners.csv"}}]},
-    "epoch": {
-        **JOB,
-        **RATED,
-        "task": {**JOB["task"], "shards": 4},
-        "consensus": {"type": "yuma", "rounds_per_epoch": 2},
-    },
-    "buffer": {**JOB, "task": HELD, "protocol": {"mode": "asynchronous"}, "aggregation": "coordinate_median"},
-    "trimmed": {**JOB, "task": HELD, "aggregation": {"type": "trimmed_mean", "fraction": 0.1}},
-    "clients": {
-        **JOB,
-        "task": {
-            **HELD,
-            "training": {"type": "federated_averaging", "clients_per_round": 3, "client_sampling": "stake"},
-        },
-        "miners": NETWORK["miners"],
-    },
-}
-CONFIGS |= {f"plain-{name}": config for name, config in PLAIN.items()}
 FIELD = ["--least", "/protocol/deadline=1s,4s", "--require", "lost_share <= 20 %", "--seeds", "2"]
 COUNT = ["--least", "/miners/0/count=3,12", "--seeds", "2"]
 COUNT += ["--require", "attack/work_share <= 25 %", "--require", "verification/error_rate <= 30 %"]
@@ -158,7 +106,6 @@ COMMANDS = {
     "killed-run": ["run", HERE + "long.json", "--checkpoint-every", "0"],
     "interrupted-run": ["run", HERE + "long.json", "--checkpoint-every", "0"],
     "killed-sweep": ["sweep", HERE + "grid.json"],
-    **{f"plain-{name}": ["run", f"{HERE}plain-{name}.json"] for name in PLAIN},
     **PLANS,
     **{f"interrupted-{name}": command for name, command in PLANS.items()},
     **STUDIES,
@@ -173,7 +120,6 @@ def write_inputs(folder):
     rows = [(draw.randint(20, 90), draw.randint(50, 110)) for _ in range(40)]
     lines = [f"{age},{weight},{'yes' if age + weight > 135 else 'no'}\n" for age, weight in rows]
     (folder / "rows.csv").write_text("age,weight,sick\n" + "".join(lines))
-    (folder / "owners.csv").write_text("name,stake\nlarge,6\nsmall,1\ntiny,1\n")
 
 
 def has_progress(folder, name):
