@@ -152,8 +152,8 @@ def main(program, folder):
     for name, (command, *_) in COMMANDS.items():
         if f"\n  {command} " in commands:
             write_folder(program, folder, name)
-    for page in folder.rglob("report.html"):  # A page contains the chart library, which is large and not ours.
-        page.write_text("<!doctype html>\n")
+    for page in list(folder.rglob("report.html")):  # A page contains the chart library, which is large and not ours.
+        page.unlink()
 
 
 if __name__ == "__main__":
