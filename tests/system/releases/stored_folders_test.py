@@ -470,10 +470,13 @@ class ReleaseWithPlainRuns(ReleaseWithAllStudies):
                 self.assertTrue(self.has_other_math or (NOT_REPEATED in messages) == has_corrected_figure, messages)
 
     def test_a_complete_plain_run_is_known_by_its_unchanged_config(self):
-        # Today, the first needs a reference speed, and the second reads other stakes from its table.
-        for name in self.plain_runs(without=["plain-time", "plain-table"]):
+        # Today, plain-table.json gets other stakes from its table, so it describes another network.
+        refusals = {"plain-time": "reference_speed", "plain-table": "exists already"}
+        for name in self.plain_runs():
             with self.subTest(name):
-                self.assertIn("already complete", stakemine("run", f"{name}.json", "--out", name, "--resume").stderr)
+                status = 2 if name in refusals else 0
+                messages = stakemine("run", f"{name}.json", "--out", name, "--resume", status=status).stderr
+                self.assertIn(refusals.get(name, "already complete"), messages)
 
     def test_a_plain_run_is_not_taken_for_that_of_another_config(self):
         for change in ("/miners/0/stake=2", "/consensus/timeout_step=1s"):
